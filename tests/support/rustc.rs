@@ -63,7 +63,7 @@ pub(crate) fn build_program(name: &str, directory: &Path, file: &str) -> PathBuf
     program(name, &diagnostics(&rustc.output().expect("rustc runs")))
 }
 
-fn program(name: &str, found: &[Diagnostic]) -> PathBuf {
+pub(crate) fn program(name: &str, found: &[Diagnostic]) -> PathBuf {
     let errors = found.iter().filter(|found| found.is_error);
     let errors: String = errors.map(|found| found.rendered.as_str()).collect();
     assert!(errors.is_empty(), "{errors}");
@@ -112,7 +112,7 @@ fn diagnostic(line: &str) -> Option<Diagnostic> {
     let line: Value = serde_json::from_str(line).ok()?;
     let primary = line["spans"].as_array()?.iter().find(|span| span["is_primary"] == true)?;
     Some(Diagnostic {
-        is_error: line["level"] == "error",
+        is_error: line["level"].as_str()?.starts_with("error"),
         message: line["message"].as_str()?.to_owned(),
         rendered: line["rendered"].as_str()?.to_owned(),
         file: primary["file_name"].as_str()?.to_owned(),

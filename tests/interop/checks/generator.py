@@ -1,53 +1,33 @@
-"""Kafka's generator reads exported schemas with adapters and enums, and its classes agree on the bytes and values."""
+"""Kafka's generator reads the exports of random types, and its classes agree on the bytes and values."""
 
 import argparse
-import json
-import pathlib
-import shutil
-import subprocess
-import tempfile
+import os
+import shlex
 
 from programs import CACHE, JAVA, ROOT, check, ending, run
 
-DATA = ROOT / "tests/data/domain_types"
 
-
-def compare(schema: pathlib.Path) -> int:
-    """Compares the cases next to `schema` with what Kafka's classes print, and returns their number."""
-    lines = schema.with_suffix(".jsonl").read_bytes()
-    with tempfile.TemporaryDirectory() as directory:
-        schemas = pathlib.Path(directory) / "schemas"
-        schemas.mkdir()
-        shutil.copy(schema, schemas)
-        printed = run([*JAVA, "Generated", directory, schema.stem], input=lines)
-
-    ours = [json.loads(line) for line in lines.splitlines()]
-    kafkas = [json.loads(line) for line in printed.splitlines() if line.startswith(b"{")]
-    # We send a tagged placeholder and Kafka omits it, so only the values of such a case must agree.
-    for case in ours + kafkas:
-        if "values" in case:
-            del case["hex"]
-    check(ours and kafkas == ours, f"{schema.stem}: Kafka's classes give other bytes or values:\n{printed.decode()}")
-    return len(ours)
-
-
-def run_documented_commands() -> None:
-    """Runs the manual's commands for Java classes on the exported schemas."""
+def script() -> str:
+    """The manual's commands for Java classes, followed by the program that tests them."""
     page = (ROOT / "kafka-wire/docs/evolution.md").read_text()
     commands = page.partition("## Generating Java classes")[2].partition("```sh\n")[2].partition("```")[0]
-    with tempfile.TemporaryDirectory() as name:
-        directory = pathlib.Path(name)
-        (directory / "lib").symlink_to(f"{CACHE}/lib")
-        (directory / "schemas").symlink_to(DATA)
-        subprocess.run(["sh", "-ec", commands], cwd=directory, check=True, stdout=subprocess.DEVNULL)
-        check((directory / "classes/com/example/Segments.class").exists(), "the manual's commands compiled no class")
+    commands = commands.replace("-m MessageDataGenerator", "-m MessageDataGenerator JsonConverterGenerator")
+    link = shlex.join(["ln", "-s", f"{CACHE}/lib", "lib"])
+    java = shlex.join([*JAVA[:-1], f"{JAVA[-1]}:classes", "Generated"])
+    return f"{link}\n{commands}{java}"
 
 
 def main() -> None:
-    argparse.ArgumentParser(description=__doc__).parse_args()
-    run_documented_commands()
-    count = sum(compare(schema) for schema in sorted(DATA.glob("*.json")))
-    print(f"generator: Kafka's classes agree on {count} values with adapters and enums")
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--seed", type=int, default=100, help="the seed of the first message")
+    parser.add_argument("--messages", type=int, default=15)
+    options = parser.parse_args()
+
+    os.environ.update(SEEDS=f"{options.seed}..{options.seed + options.messages}", KAFKA_JAVA=script())
+    test = ["cargo", "test", "--locked", "--test", "derive", "--", "--ignored", "--nocapture", "obey_the_laws"]
+    printed = run(test, seconds=3600, folder=ROOT)
+    check(b"Kafka's classes replied" in printed, "the test did not run Kafka's classes")
+    print(f"generator: Kafka's classes agree on {options.messages} random messages")
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ mod generic_records;
 mod hygiene;
 pub mod hygiene_pedantic;
 mod int_enums;
-mod interop_data;
+
 mod matrix;
 #[path = "../../support/message.rs"]
 mod message;

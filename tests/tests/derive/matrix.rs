@@ -1,7 +1,5 @@
-//! Tests every kind of domain type, in every position, with every feature.
-//!
-//! A new field type gets a line in `rows!`. A new feature gets a function in `check`.
-#![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
+//! Tests every kind of domain type with error responses and renaming, and in large arrays.
+#![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fmt::Debug;
@@ -11,14 +9,12 @@ use std::num::NonZero;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-use kafka_wire::evolution::{Level, compare};
 use kafka_wire::gateway::{NameValue, Refusal, rename_message};
-use kafka_wire::inspect::{self, schema_json};
-use kafka_wire::schemas::{OwnedMessage, OwnedType};
+
 use kafka_wire::values::assert_round_trip;
 use kafka_wire::{
-    AsInt, AsMap, AsSet, AsString, Codec, Converted, DecodeOptions, Each, EpochMillis, ErrorCode,
-    KafkaMessage, Millis, Parsed, json,
+    AsInt, AsMap, AsSet, AsString, Codec, Converted, Each, EpochMillis, ErrorCode, KafkaMessage,
+    Millis, Parsed,
 };
 
 use crate::data_enums::Place;
@@ -42,16 +38,8 @@ struct TableRequest<R: Row> {
 }
 
 #[derive(Debug, PartialEq, KafkaMessage)]
-#[kafka(response, api_key = 900, versions = "0-1", flexible = "0+", optimize_for = speed)]
+#[kafka(response, api_key = 900, versions = "0-1", flexible = "0+")]
 struct Table<R> {
-    error_code: ErrorCode,
-    first: R,
-    rows: Vec<R>,
-}
-
-#[derive(KafkaMessage)]
-#[kafka(response, api_key = 900, versions = "0-1", flexible = "0+", optimize_for = code_size)]
-struct WalkedTable<R> {
     error_code: ErrorCode,
     first: R,
     rows: Vec<R>,
@@ -80,7 +68,7 @@ macro_rules! rows {
         #[test]
         fn $test() {
             #[derive(Debug, PartialEq, KafkaMessage)]
-            #[kafka(optimize_for = speed)]
+
             struct Positions {
                 #[kafka($($with)*)]
                 inline: $ty,
@@ -137,48 +125,15 @@ rows! {
 }
 
 fn check<R: Row>() {
-    let exported = OwnedMessage::parse(&schema_json(Table::<R>::SCHEMA)).unwrap();
     for (version, count) in [(0, 2), (1, ELEMENTS)] {
         let rows = std::iter::repeat_with(|| R::filled(version)).take(count).collect();
         let mut table = Table { error_code: ErrorCode::NONE, first: R::default(), rows };
-        both_paths_round_trip(&table, version);
-        json_round_trips(&table, version);
-        export_reads_and_writes_the_same_values(&table, &exported, version);
+        assert!(Table::from_bytes(&table.to_bytes(version).unwrap(), version).unwrap() == table);
         error_response_decodes::<R>(version);
         renaming_changes_only_the_names(&mut table, version);
     }
-    version_without_the_field_rejects_a_value::<R>();
-    export_states_what_absent_fields_mean::<R>(&exported);
-    assert_eq!(compare(&exported, &Table::<R>::SCHEMA.into()), []);
-    evolution_check_reports_a_removed_tag::<R>(exported);
+    // The model has no adapter for a struct that rejects its default.
     assert_round_trip::<Table<R>>();
-}
-
-fn both_paths_round_trip<R: Row>(table: &Table<R>, version: i16) {
-    let bytes = table.to_bytes(version).unwrap();
-    assert_eq!(table.encoded_len(version).unwrap(), bytes.len());
-    assert!(Table::from_bytes(&bytes, version).unwrap() == *table);
-    let walked = WalkedTable::<R>::from_bytes(&bytes, version).unwrap();
-    assert!(walked.first == table.first && walked.rows == table.rows);
-    assert!(walked.to_bytes(version).unwrap() == bytes);
-}
-
-fn json_round_trips<R: Row>(table: &Table<R>, version: i16) {
-    let json = json::to_json(table, version).unwrap();
-    assert!(json::from_json::<Table<R>>(&json, version).unwrap() == *table);
-}
-
-fn export_reads_and_writes_the_same_values<R: Row>(
-    table: &Table<R>,
-    exported: &OwnedMessage,
-    version: i16,
-) {
-    let (schema, bytes) = (exported.leak(), table.to_bytes(version).unwrap());
-    // The untyped tree of such small fields is too large for the default limit, whatever their types.
-    let options = DecodeOptions::new().with_memory_limit(100 << 20);
-    let value = inspect::read(schema, &bytes, version, &options).unwrap();
-    let written = inspect::write(schema, &value, version).unwrap();
-    assert!(Table::from_slice(&written, version).unwrap() == *table);
 }
 
 fn error_response_decodes<R: Row>(version: i16) {
@@ -198,36 +153,4 @@ fn renaming_changes_only_the_names<R: Row>(table: &mut Table<R>, version: i16) {
     let mut expected = R::filled(version);
     *expected.topic() = "longer".to_owned();
     assert!(table.first == R::default() && table.rows.iter().all(|row| *row == expected));
-}
-
-fn version_without_the_field_rejects_a_value<R: Row>() {
-    let error = Table { first: R::filled(1), ..Table::default() }.to_bytes(0).unwrap_err();
-    assert!(error.to_string().starts_with("Table.first.late: the field exists only"), "{error}");
-}
-
-/// A reader with only the export gets our value for an absent field, or is told that it does not.
-fn export_states_what_absent_fields_mean<R: Row>(exported: &OwnedMessage) {
-    let fields = &exported.root.fields[1].ty.nested().unwrap().fields;
-    let ours = Table::<R>::default().to_bytes(1).unwrap();
-    let ours = inspect::read(exported.leak(), &ours, 1, &DecodeOptions::new()).unwrap();
-    let Some(inspect::Value::Struct(ours)) = ours.get("First") else { panic!("{ours:?}") };
-    let absent = inspect::StructValue::new(ours.schema());
-    for field in &fields[..3] {
-        let name = &field.schema_name;
-        let has_no_default = matches!(field.ty, OwnedType::Bytes | OwnedType::Struct(_));
-        let is_told = has_no_default && field.docs.contains("Placeholder bytes");
-        assert!(is_told || ours.get(name) == absent.get(name), "{name}: {ours:?}");
-        assert_eq!(ours.get(name), ours.get("Inline"), "a reader loses {name}");
-    }
-}
-
-fn evolution_check_reports_a_removed_tag<R: Row>(mut exported: OwnedMessage) {
-    let OwnedType::Struct(row) = &mut Arc::make_mut(&mut exported.root).fields[1].ty else {
-        panic!()
-    };
-    Arc::make_mut(row).fields.remove(1);
-    let found = compare(&Table::<R>::SCHEMA.into(), &exported);
-    let broken: Vec<_> =
-        found.iter().filter(|it| it.is_violation(Level::Wire)).map(|it| it.key()).collect();
-    assert_eq!(broken, ["Table.First.Tagged field-gone 0-1"]);
 }

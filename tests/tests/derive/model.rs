@@ -1,97 +1,83 @@
-//! Compares the derive with a model of its reference, on seeded structs, values and bytes.
+//! Generates random message types, and checks that each one obeys the laws in `model/laws.rs`.
 //!
-//! `shapes` makes up the structs, and `reference` says what they do. `program.rs` is compiled with the structs,
-//! and checks each case.
+//! This test writes the types' code and compiles it with the modules below. That program generates
+//! the same shapes again from their seeds, and compares the derived code with `reference`.
+//!
+//! `SEEDS=100..200` selects other messages. With `KAFKA_JAVA`, Kafka's classes are checked too.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
+#![allow(dead_code, reason = "the generated program runs the laws")]
 
-use std::fs::{self, File};
 use std::path::Path;
 use std::process::Command;
+use std::{env, fs};
 
 use crate::random::Random;
-use crate::rustc::build_root;
+use crate::rustc::{diagnose_program, program};
 
+mod generate;
+mod java;
+mod laws;
 mod reference;
+mod rust_types;
 mod shapes;
+mod source;
 mod values;
 
-use shapes::{LAST_VERSION, Struct};
-
-const MESSAGES: usize = 24;
-const VALUES_OF_EACH: usize = 100;
+const MODULES: &str = "generate java laws reference rust_types shapes source values";
+const MESSAGES_PER_PROGRAM: usize = 50;
 
 #[test]
-#[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_derived_codecs_match_the_reference_model_in_debug() {
-    assert_agrees("code_size", &["-Cdebug-assertions=on"]);
+#[ignore = "`.ci/run model` runs it"]
+fn random_types_obey_the_laws() {
+    let seeds = env::var("SEEDS").unwrap_or_else(|_| "0..50".to_owned());
+    let (first, end) = seeds.split_once("..").expect("SEEDS=FIRST..END");
+    let seeds: Vec<u64> = (first.parse().unwrap()..end.parse().unwrap()).collect();
+    let failed = seeds.chunks(MESSAGES_PER_PROGRAM).filter(|seeds| !obey_the_laws(seeds));
+    assert_eq!(failed.count(), 0, "to repeat a failure, set SEEDS=N..N+1");
 }
 
-#[test]
-#[ignore = "`.ci/run long-tests` runs it"]
-fn long_test_derived_codecs_match_the_reference_model_in_release() {
-    assert_agrees("speed", &["-Cdebug-assertions=off", "-Copt-level=3"]);
-}
+fn obey_the_laws(seeds: &[u64]) -> bool {
+    let name = format!("model_{}", seeds[0]);
+    let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join(&name);
+    _ = fs::remove_dir_all(&directory);
+    fs::create_dir_all(&directory).unwrap();
 
-/// `goal` is what the derive chooses in a build with these flags, unless the feature `speed-in-debug` is on, as
-/// it is in these tests.
-fn assert_agrees(goal: &str, flags: &[&str]) {
-    let mut random = Random(65_537);
-    let mut source = include_str!("model/program.rs").to_owned();
-    let mut checks = Vec::new();
-    let mut cases = String::new();
-    for number in 0..MESSAGES {
-        let flexible = random.pick(&[0, 1, 2, 3]);
-        let message = Struct::random(&mut random, format!("M{number}"), 0..=LAST_VERSION, flexible);
-        let keys = format!(r#"data, versions = "0-{LAST_VERSION}", flexible = "{flexible}+""#);
-        source += &message.declaration(goal, &keys);
-        checks.push(format!("check::<M{number}>"));
-        for _ in 0..VALUES_OF_EACH {
-            cases += &cases_of_a_value(&mut random, number, &message, flexible);
-        }
-    }
-    source += &format!("const CHECKS: &[fn(&Case)] = &[{}];", checks.join(", "));
-
-    let rejected = cases.lines().filter(|case| case.contains("refused")).count();
-    let total = cases.lines().count();
-    assert!((total / 10..total / 2).contains(&rejected), "{rejected} of {total} cases are refused");
-
-    let program = build_root(&format!("model_{goal}"), Path::new("."), &source, flags);
-    let input = program.with_extension("cases");
-    fs::write(&input, cases).unwrap();
-    fs::write(program.with_extension("rs"), source).unwrap();
-    let output = Command::new(&program).stdin(File::open(input).unwrap()).output().unwrap();
-    assert!(
-        output.status.success(),
-        "{}.rs: {}",
-        program.display(),
-        String::from_utf8_lossy(&output.stderr)
+    let mut root = String::from(
+        r#"#[path = "../../../support/seeded.rs"] mod random; use random::Random;
+        #[allow(unused_imports)] use {kafka_wire::*, rust_types::*};"#,
     );
-}
-
-/// In each version: encoding a value, decoding its bytes, and decoding them with one byte changed.
-fn cases_of_a_value(random: &mut Random, number: usize, message: &Struct, flexible: i16) -> String {
-    let value = values::of_struct(random, message);
-    let mut cases = String::new();
-    for version in 0..=LAST_VERSION {
-        let at = reference::At { version, is_flexible: version >= flexible };
-        let bytes = reference::encode(message, &value, at);
-        let expected = bytes.as_ref().map_or_else(|| "refused".to_owned(), |bytes| numbers(bytes));
-        cases += &format!("{number}|{version}|encode|{}|{expected}\n", value.numbers());
-
-        let Some(bytes) = bytes else { continue };
-        let mut changed = bytes.clone();
-        if let Some(byte) = changed.get_mut(random.below(bytes.len() + 1)) {
-            *byte = random.pick(&[0, 1, 2, 0xff]);
-        }
-        for bytes in [bytes, changed] {
-            let value = reference::decode(message, &bytes, at);
-            let expected = value.map_or_else(|| "refused".to_owned(), |value| value.numbers());
-            cases += &format!("{number}|{version}|decode|{expected}|{}\n", numbers(&bytes));
-        }
+    root.extend(MODULES.split(' ').map(|module| format!("mod {module};")));
+    let mut subjects = String::new();
+    for &seed in seeds {
+        let file = directory.join(format!("seed_{seed}.rs"));
+        fs::write(&file, generate::message(seed).source).unwrap();
+        root += &format!("#[path = {file:?}] mod seed_{seed};");
+        subjects += &format!("({seed}, seed_{seed}::SUBJECT),");
     }
-    cases
-}
+    root += &format!("fn main() {{ laws::check_all(&[{subjects}]) }}");
 
-fn numbers(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte} ")).collect()
+    let modules = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/derive/model");
+    // Without LLVM's passes, which only inline here, the program compiles a third faster.
+    let flags = [
+        "-Cno-prepopulate-passes",
+        "-Cdebug-assertions=off",
+        "-Coverflow-checks=on",
+        "-Ccodegen-units=1",
+    ];
+    let found = diagnose_program(&name, &modules, &root, &flags);
+    for diagnostic in &found {
+        let types = fs::read_to_string(&diagnostic.file).unwrap_or_default();
+        println!("{} does not compile cleanly:\n{}\n{types}", diagnostic.file, diagnostic.rendered);
+    }
+    if !found.is_empty() {
+        return false;
+    }
+
+    let program = program(&name, &found);
+    let mut command = Command::new(&program);
+    let status = command.current_dir(&directory).env_remove("KAFKA_SCHEMAS").status().unwrap();
+    if status.success() {
+        fs::remove_file(program).and_then(|()| fs::remove_dir_all(directory)).unwrap();
+    }
+    status.success()
 }

@@ -6,11 +6,11 @@ use std::collections::{BTreeMap, HashMap};
 use kafka_wire::inspect::{self, schema_json};
 use kafka_wire::schemas::OwnedMessage;
 use kafka_wire::values::assert_round_trip;
-use kafka_wire::{AsInt, AsMap, AsOrderedMap, DecodeOptions, KafkaMessage, SecretBytes, json};
+use kafka_wire::{AsInt, AsMap, AsOrderedMap, DecodeOptions, KafkaMessage, SecretBytes};
 
 use crate::data_enums::BarePlace;
 use crate::encoding_checks::encode_checked;
-use crate::interop_data::assert_committed;
+
 use crate::placeholders::breaks;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, KafkaMessage)]
@@ -105,16 +105,4 @@ fn only_secret_bytes_are_hidden() {
         let printed = format!("{value:?}");
         assert!(printed.contains("billing") && !printed.contains("7469"), "{printed}");
     }
-}
-
-/// The interop check `generator` gives both files to Kafka's generator.
-#[test]
-fn maps_and_an_enum_without_a_default_variant_have_the_bytes_that_kafka_checks() {
-    assert_committed("Job.json", &schema_json(Job::SCHEMA));
-    let cases = [Job::default(), job()].map(|job| {
-        let json = json::to_json(&job, 0).unwrap().value;
-        let hex = hex::encode(job.to_bytes(0).unwrap());
-        format!("{}\n", serde_json::json!({"version": 0, "json": json, "hex": hex}))
-    });
-    assert_committed("Job.jsonl", &cases.concat());
 }

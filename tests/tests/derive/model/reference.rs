@@ -1,243 +1,235 @@
-//! What `ATTRIBUTES.md` says of values and bytes, without any code of the library. A result of `None` is a refusal.
+//! What `ATTRIBUTES.md` says of values and bytes, without any code of the library. A result of
+//! `None` means that the value or the bytes are rejected.
 
-use super::shapes::{Field, Literal, Null, Outer, Struct, Wire};
+use serde_json::json;
 
-/// A value in Rust, or on the wire. On the wire, `None` is null, and a struct still has its Rust values.
-#[derive(Clone, PartialEq)]
-pub(super) enum Value {
-    /// An integer, or the milliseconds of a `Duration`.
-    Int(i64),
-    Text(String),
-    Array(Vec<Self>),
-    Struct(Vec<Self>),
-    None,
-    Some(Box<Self>),
-}
+use super::shapes::{Field, Keys, Kind, Null, Outer, Struct, Type, Value, Versions, Wire};
 
 #[derive(Clone, Copy)]
 pub(super) struct At {
     pub(super) version: i16,
     pub(super) is_flexible: bool,
-}
-
-impl Value {
-    pub(super) fn some(self) -> Self {
-        Self::Some(Box::new(self))
-    }
-
-    /// The value as the compiled program reads it.
-    pub(super) fn numbers(&self) -> String {
-        let concatenate = |values: &[Self]| values.iter().map(Self::numbers).collect::<String>();
-        match self {
-            Self::Int(number) => format!("{number} "),
-            Self::Text(text) => format!("{} {}", text.len(), super::numbers(text.as_bytes())),
-            Self::Array(elements) => format!("{} {}", elements.len(), concatenate(elements)),
-            Self::Struct(fields) => concatenate(fields),
-            Self::None => "0 ".to_owned(),
-            Self::Some(value) => format!("1 {}", value.numbers()),
-        }
-    }
-
-    /// The content of a `Some`; any other value stays.
-    fn unwrapped(&self) -> &Self {
-        if let Self::Some(value) = self { value } else { self }
-    }
+    /// Whether the Rust type has its say: decoding rejects a scalar that it cannot hold and applies
+    /// `nullable = empty`, and encoding rejects a duplicate key.
+    pub(super) validates: bool,
 }
 
 // Defaults.
 
-fn empty(wire: &Wire) -> Value {
-    match wire {
-        Wire::Int(_) => Value::Int(0),
-        Wire::Text => Value::Text(String::new()),
-        Wire::Array(_) => Value::Array(Vec::new()),
-        Wire::Struct(nested) => Value::Struct(nested.fields.iter().map(absent).collect()),
+pub(super) fn empty(ty: &Type) -> Value {
+    match &ty.wire {
+        Wire::Scalar(scalar) => scalar.kind.samples().swap_remove(0),
+        Wire::Array(..) => Value::Array(Vec::new()),
+        Wire::Struct(shape) => Value::Struct(shape.fields.iter().map(absent).collect(), Vec::new()),
     }
 }
 
-fn wire_default(field: &Field) -> Value {
-    match field.default {
-        Literal::Null => Value::None,
-        Literal::Empty => empty(&field.wire),
-        Literal::Int(number) => Value::Int(number),
-        Literal::Text(text) => Value::Text(text.to_owned()),
-    }
+pub(super) fn accepts(ty: &Type, value: &Value) -> bool {
+    !matches!(&ty.wire, Wire::Scalar(scalar) if *value != Value::None && !(scalar.accepts)(value))
+}
+
+/// The value that takes the place of an implicit default that the type rejects.
+pub(super) fn placeholder(field: &Field) -> Option<&Value> {
+    let Wire::Scalar(scalar) = &field.ty.wire else { return None };
+    let is_needed = field.outer == Outer::Neither && !accepts(&field.ty, &field.default);
+    scalar.placeholder.as_ref().filter(|_| is_needed)
 }
 
 /// The value of a field that the bytes do not contain.
 pub(super) fn absent(field: &Field) -> Value {
-    if field.outer == Outer::Neither { default_or_placeholder(field) } else { Value::None }
+    match field.outer {
+        Outer::Neither => in_options(field, placeholder(field).unwrap_or(&field.default).clone()),
+        _ => Value::None,
+    }
 }
 
-pub(super) fn some_of_the_default(field: &Field) -> Value {
-    let value = default_or_placeholder(field);
+/// Same as [`absent`], but `Some` of the default if the field has an outer `Option`.
+pub(super) fn present_default(field: &Field) -> Value {
+    match accepts(&field.ty, &field.default) {
+        true => in_options(field, field.default.clone()),
+        false => absent(field),
+    }
+}
+
+fn in_options(field: &Field, wire: Value) -> Value {
+    let is_in_option = matches!(field.null, Null::From(_)) && wire != Value::None;
+    let value = if is_in_option { wire.some() } else { wire };
     if field.outer == Outer::Neither { value } else { value.some() }
 }
 
-fn default_or_placeholder(field: &Field) -> Value {
-    inner_value(field, wire_default(field)).unwrap_or_else(|| match (&field.wire, field.null) {
-        (Wire::Text, Null::From(_)) => Value::Text("?".to_owned()).some(),
-        (Wire::Text, _) => Value::Text("?".to_owned()),
-        _ => Value::Int(0),
-    })
+/// Whether a placeholder passes for the default. It does, except that it needs its tag.
+#[derive(Clone, Copy, PartialEq)]
+enum Placeholders {
+    Pass,
+    Differ,
 }
 
-fn is_wire_default(field: &Field, wire: &Value) -> bool {
-    match (&field.wire, wire) {
-        (Wire::Struct(nested), Value::Struct(values)) if field.default != Literal::Null => {
-            nested.fields.iter().zip(values).all(|(field, value)| counts_as_default(field, value))
+fn is_default(field: &Field, wire: &Value, placeholders: Placeholders) -> bool {
+    match (&field.ty.wire, wire) {
+        (Wire::Struct(shape), Value::Struct(values, unknown)) if field.default != Value::None => {
+            let mut fields = shape.fields.iter().zip(values);
+            unknown.is_empty() && fields.all(|(field, value)| is_unset(field, value, placeholders))
         }
-        _ => *wire == wire_default(field),
+        _ => {
+            *wire == field.default
+                || placeholders == Placeholders::Pass && placeholder(field) == Some(wire)
+        }
     }
 }
 
 /// Whether the value needs no tag, and leaves its struct at the default.
-fn counts_as_default(field: &Field, value: &Value) -> bool {
-    match field.outer {
+fn is_unset(field: &Field, value: &Value, placeholders: Placeholders) -> bool {
+    match (field.outer, value) {
         _ if field.skip => true,
-        Outer::Optional if field.tag.is_some() => *value == Value::None,
-        _ => to_wire(field, value).is_some_and(|wire| is_wire_default(field, &wire)),
+        (Outer::Optional | Outer::None, Value::None) => true,
+        (Outer::Optional, _) if field.tag.is_some() => false,
+        _ => to_wire(field, value).is_some_and(|wire| is_default(field, wire, placeholders)),
     }
 }
 
-// Conversions.
-
-/// What the adapters make of a value. Each of them is its own inverse, and refuses the same values on the wire.
-fn adapted(value: &Value) -> Value {
-    match value {
-        Value::Text(text) => Value::Text(text.chars().rev().collect()),
-        other => other.clone(),
+fn to_wire<'v>(field: &'v Field, value: &'v Value) -> Option<&'v Value> {
+    match (field.outer, value) {
+        (Outer::Optional | Outer::None, Value::None) => Some(&field.default),
+        (Outer::None, _) if is_default(field, value.unwrapped(), Placeholders::Pass) => None,
+        _ => Some(value.unwrapped()),
     }
 }
 
-fn adapter_accepts(ty: &Wire, wire: &Value) -> bool {
-    match (ty, wire) {
-        (Wire::Int(bytes), Value::Int(millis)) => *millis >= 0 && millis >> (bytes * 8 - 1) == 0,
-        (Wire::Array(element), Value::Array(items)) => {
-            items.iter().all(|it| adapter_accepts(element, it))
+/// What a reader of the schema sees in a value: each field of `versions`, by name. A placeholder
+/// that no `default` can state is `{"unstated": …}`.
+pub(super) fn view(shape: &Struct, value: &Value, versions: &Versions) -> serde_json::Value {
+    let fields = shape.fields.iter().zip(value.parts()).filter_map(|(field, value)| {
+        let first = *field.versions.start().max(versions.start());
+        let versions = first..=*field.versions.end().min(versions.end());
+        let wire = to_wire(field, value).unwrap_or_else(|| value.unwrapped());
+        let seen = view_of_type(&field.ty, wire, &versions);
+        let is_unstated = placeholder(field) == Some(wire)
+            && (field.ty.kind() == Some(Kind::Bytes) || seen == "null");
+        let seen = if is_unstated { json!({ "unstated": seen }) } else { seen };
+        (!field.skip && !versions.is_empty()).then(|| (field.name.clone(), seen))
+    });
+    fields.collect()
+}
+
+fn view_of_type(ty: &Type, wire: &Value, versions: &Versions) -> serde_json::Value {
+    match (&ty.wire, wire) {
+        (_, Value::None) => json!(null),
+        (Wire::Struct(shape), _) => view(shape, wire, versions),
+        (Wire::Array(element, _), _) => {
+            wire.parts().iter().map(|it| view_of_type(element, it, versions)).collect()
         }
-        _ => *wire != Value::Text("no".to_owned()),
+        (_, Value::Int(number)) if ty.kind() == Some(Kind::Bool) => json!(*number != 0),
+        (_, Value::Int(number)) => json!(number),
+        (_, Value::Float(number)) => json!(number),
+        (_, Value::Text(text)) => json!(text),
+        (_, Value::Bytes(bytes)) => json!(hex::encode(bytes)),
+        _ => unreachable!("{wire:?} is no scalar"),
     }
-}
-
-fn to_wire(field: &Field, mut value: &Value) -> Option<Value> {
-    if field.outer != Outer::Neither {
-        let Value::Some(present) = value else { return Some(wire_default(field)) };
-        value = present;
-    }
-
-    let value = value.unwrapped();
-    let wire = if field.has_adapter { adapted(value) } else { value.clone() };
-    let is_rejected = field.has_adapter && !adapter_accepts(&field.wire, &wire);
-    let stands_for_none = field.outer == Outer::None && is_wire_default(field, &wire);
-    (!is_rejected && !stands_for_none).then_some(wire)
-}
-
-fn from_wire(field: &Field, wire: Value) -> Option<Value> {
-    let is_default = is_wire_default(field, &wire);
-    match (field.outer, inner_value(field, wire)) {
-        (Outer::Neither, value) => value,
-        (Outer::None, _) | (Outer::Optional, None) if is_default => Some(Value::None),
-        (_, value) => value.map(Value::some),
-    }
-}
-
-/// The Rust value inside the `Option` of `none` or `optional`.
-fn inner_value(field: &Field, wire: Value) -> Option<Value> {
-    let value = match field.has_adapter {
-        true => adapter_accepts(&field.wire, &wire).then(|| adapted(&wire))?,
-        false => wire,
-    };
-    Some(if matches!(field.null, Null::From(_)) && value != Value::None {
-        value.some()
-    } else {
-        value
-    })
 }
 
 // Where a field is.
 
-fn tag_in(field: &Field, at: At) -> Option<u8> {
-    field.tag.filter(|(_, from)| at.version >= *from).map(|(tag, _)| tag)
+impl Field {
+    fn tag_in(&self, at: At) -> Option<u32> {
+        self.tag.filter(|(_, from)| at.version >= *from).map(|(tag, _)| tag)
+    }
+
+    fn is_inline(&self, at: At) -> bool {
+        !self.skip && self.versions.contains(&at.version) && self.tag_in(at).is_none()
+    }
+
+    fn is_nullable(&self, at: At) -> bool {
+        matches!(self.null, Null::From(from) if at.version >= from)
+    }
+
+    fn lengths(&self, at: At) -> At {
+        At { is_flexible: at.is_flexible && !self.is_never_compact, ..at }
+    }
 }
 
-fn is_inline(field: &Field, at: At) -> bool {
-    !field.skip && field.versions.contains(&at.version) && tag_in(field, at).is_none()
+fn length_width(ty: &Type) -> usize {
+    if ty.kind() == Some(Kind::Text) { 2 } else { 4 }
 }
 
-fn is_nullable(field: &Field, at: At) -> bool {
-    matches!(field.null, Null::From(from) if at.version >= from)
+fn has_duplicates(keys: Keys, elements: &[Value]) -> bool {
+    let on_the_wire = |element: &Value| match element.key() {
+        Value::Float(_) => Value::Int(0),
+        key => key.clone(),
+    };
+    let seen: Vec<_> = elements.iter().map(on_the_wire).collect();
+    keys != Keys::None && (1..seen.len()).any(|at| seen[..at].contains(&seen[at]))
 }
 
 // Encoding.
 
 pub(super) fn encode(shape: &Struct, value: &Value, at: At) -> Option<Vec<u8>> {
-    let Value::Struct(values) = value else { panic!("not a struct") };
-    let mut bytes = Vec::new();
-    let mut tagged = Vec::new();
+    let Value::Struct(values, unknown) = value else { panic!("{value:?} is no struct") };
+    let (mut bytes, mut tagged) = (Vec::new(), unknown.clone());
     for (field, value) in shape.fields.iter().zip(values) {
-        if is_inline(field, at) {
+        if field.is_inline(at) {
             bytes.extend(encode_field(field, value, at)?);
-        } else if let Some(tag) = tag_in(field, at) {
-            if !counts_as_default(field, value) {
-                let body = encode_field(field, value, at)?;
-                tagged.push([vec![tag], varint(body.len()), body].concat());
+        } else if let Some(tag) = field.tag_in(at) {
+            if !is_unset(field, value, Placeholders::Differ) {
+                tagged.push((tag, encode_field(field, value, at)?));
             }
         } else if !field.skip
             && !field.ignorable
-            && !is_wire_default(field, &to_wire(field, value)?)
+            && !is_default(field, to_wire(field, value)?, Placeholders::Pass)
         {
             return None;
         }
     }
 
     if at.is_flexible {
+        tagged.sort();
         bytes.extend(varint(tagged.len()));
-        bytes.extend(tagged.concat());
+        for (tag, body) in tagged {
+            bytes.extend([varint(tag.try_into().unwrap()), varint(body.len()), body].concat());
+        }
     }
     Some(bytes)
 }
 
 fn encode_field(field: &Field, value: &Value, at: At) -> Option<Vec<u8>> {
     let wire = to_wire(field, value)?;
-    match (&field.wire, &wire) {
-        (_, Value::None) if !is_nullable(field, at) => None,
+    match (&field.ty.wire, wire) {
+        (_, Value::None) if !field.is_nullable(at) => None,
         (Wire::Struct(_), Value::None) => {
-            Some(vec![if tag_in(field, at).is_some() { 0 } else { 0xff }])
+            Some(vec![if field.tag_in(at).is_some() { 0 } else { 0xff }])
         }
-        (Wire::Struct(nested), _) if is_nullable(field, at) => {
-            Some([vec![1], encode(nested, &wire, at)?].concat())
+        (Wire::Struct(shape), _) if field.is_nullable(at) => {
+            Some([vec![1], encode(shape, wire, at)?].concat())
         }
-        _ => encode_value(&field.wire, &wire, at),
+        _ => encode_value(&field.ty, wire, field.lengths(at)),
     }
 }
 
-fn encode_value(ty: &Wire, wire: &Value, at: At) -> Option<Vec<u8>> {
+fn encode_value(ty: &Type, wire: &Value, at: At) -> Option<Vec<u8>> {
+    let integer = |number: i64, width: usize| number.to_be_bytes()[8 - width..].to_vec();
     let length = |length: Option<usize>| match at.is_flexible {
         true => varint(length.map_or(0, |length| length + 1)),
         false => integer(length.map_or(-1, |length| length.try_into().unwrap()), length_width(ty)),
     };
-    match (ty, wire) {
-        (Wire::Struct(nested), _) => encode(nested, wire, at),
-        (Wire::Int(bytes), Value::Int(number)) => Some(integer(*number, *bytes)),
-        (_, Value::Text(text)) => {
-            Some([length(Some(text.len())), text.clone().into_bytes()].concat())
-        }
-        (Wire::Array(element), Value::Array(items)) => {
+    Some(match (&ty.wire, wire) {
+        (Wire::Struct(shape), _) => encode(shape, wire, at)?,
+        (Wire::Array(element, keys), Value::Array(items)) => {
+            if at.validates && has_duplicates(*keys, items) {
+                return None;
+            }
             let elements: Option<Vec<_>> =
                 items.iter().map(|it| encode_value(element, it, at)).collect();
-            Some([length(Some(items.len())), elements?.concat()].concat())
+            [length(Some(items.len())), elements?.concat()].concat()
         }
-        _ => Some(length(None)),
-    }
-}
-
-fn length_width(ty: &Wire) -> usize {
-    if matches!(ty, Wire::Text) { 2 } else { 4 }
-}
-
-fn integer(number: i64, bytes: usize) -> Vec<u8> {
-    number.to_be_bytes()[8 - bytes..].to_vec()
+        (_, Value::Int(number)) => match ty.kind().filter(|kind| kind.fits(wire))? {
+            Kind::Int(width) | Kind::Unsigned(width) => integer(*number, width),
+            _ => integer(*number, 1),
+        },
+        (_, Value::Float(number)) => number.to_be_bytes().to_vec(),
+        (_, Value::Bytes(bytes)) if ty.kind() == Some(Kind::Uuid) => bytes.clone(),
+        (_, Value::Bytes(bytes)) => [&length(Some(bytes.len())), &bytes[..]].concat(),
+        (_, Value::Text(text)) => [&length(Some(text.len())), text.as_bytes()].concat(),
+        _ => length(None),
+    })
 }
 
 fn varint(number: usize) -> Vec<u8> {
@@ -252,9 +244,9 @@ pub(super) fn decode(shape: &Struct, mut bytes: &[u8], at: At) -> Option<Value> 
 }
 
 fn decode_struct(shape: &Struct, bytes: &mut &[u8], at: At) -> Option<Value> {
-    let mut values = Vec::new();
+    let (mut values, mut unknown) = (Vec::new(), Vec::new());
     for field in &shape.fields {
-        values.push(if is_inline(field, at) {
+        values.push(if field.is_inline(at) {
             decode_field(field, bytes, at)?
         } else {
             absent(field)
@@ -264,41 +256,67 @@ fn decode_struct(shape: &Struct, bytes: &mut &[u8], at: At) -> Option<Value> {
     let count = if at.is_flexible { take_varint(bytes)? } else { 0 };
     let mut previous = None;
     for _ in 0..count {
-        let tag = take_varint(bytes).filter(|tag| Some(*tag) > previous)?;
+        let tag = u32::try_from(take_varint(bytes)?).ok().filter(|tag| Some(*tag) > previous)?;
         previous = Some(tag);
         let size = take_varint(bytes)?;
         let mut body = bytes.split_off(..size)?;
-
-        let has_tag = |field: &Field| field.tag.is_some_and(|(own, _)| usize::from(own) == tag);
-        let Some(index) = shape.fields.iter().position(has_tag) else { continue };
-        // A known tag is an error in a version where its field is not tagged.
-        tag_in(&shape.fields[index], at)?;
-        values[index] =
-            decode_field(&shape.fields[index], &mut body, at).filter(|_| body.is_empty())?;
+        match shape.fields.iter().position(|field| field.tag.is_some_and(|(own, _)| own == tag)) {
+            Some(index) => {
+                // A known tag is an error in a version where its field is not tagged.
+                shape.fields[index].tag_in(at)?;
+                values[index] = decode_field(&shape.fields[index], &mut body, at)
+                    .filter(|_| body.is_empty())?;
+            }
+            None if shape.keeps_unknown_tags => unknown.push((tag, body.to_vec())),
+            None if shape.is_enum => return None,
+            None => {}
+        }
     }
-    Some(Value::Struct(values))
+    let unknown_count = unknown.len();
+    Some(Value::Struct(values, unknown))
+        .filter(|it| !shape.is_enum || it.variants().count() + unknown_count < 2)
 }
 
 fn decode_field(field: &Field, bytes: &mut &[u8], at: At) -> Option<Value> {
-    let is_null_struct = match field.wire {
-        Wire::Struct(_) if is_nullable(field, at) && tag_in(field, at).is_some() => {
+    let is_null_struct = match field.ty.wire {
+        Wire::Struct(_) if field.is_nullable(at) && field.tag_in(at).is_some() => {
             take_varint(bytes)? == 0
         }
-        Wire::Struct(_) if is_nullable(field, at) => take_integer(bytes, 1)? < 0,
+        Wire::Struct(_) if field.is_nullable(at) => take_integer(bytes, 1)? < 0,
         _ => false,
     };
-    let wire = if is_null_struct { Value::None } else { decode_value(&field.wire, bytes, at)? };
-    match wire {
-        Value::None if field.null == Null::AsEmpty => from_wire(field, empty(&field.wire)),
-        Value::None if !is_nullable(field, at) => None,
-        wire => from_wire(field, wire),
+    let wire = if is_null_struct {
+        Value::None
+    } else {
+        decode_value(&field.ty, bytes, field.lengths(at))?
+    };
+    let wire = match wire {
+        Value::None if field.null == Null::AsEmpty && at.validates => empty(&field.ty),
+        Value::None if field.null != Null::AsEmpty && !field.is_nullable(at) => return None,
+        wire => wire,
+    };
+    match (field.outer, accepts(&field.ty, &wire)) {
+        (Outer::None, _) | (Outer::Optional, false)
+            if is_default(field, &wire, Placeholders::Pass) =>
+        {
+            Some(Value::None)
+        }
+        (_, is_accepted) => (is_accepted || !at.validates).then(|| in_options(field, wire)),
     }
 }
 
-fn decode_value(ty: &Wire, bytes: &mut &[u8], at: At) -> Option<Value> {
-    let length = match ty {
-        Wire::Int(width) => return take_integer(bytes, *width).map(Value::Int),
-        Wire::Struct(nested) => return decode_struct(nested, bytes, at),
+fn decode_value(ty: &Type, bytes: &mut &[u8], at: At) -> Option<Value> {
+    let length = match (&ty.wire, ty.kind()) {
+        (Wire::Struct(shape), _) => return decode_struct(shape, bytes, at),
+        (_, Some(Kind::Bool)) => return Some(Value::Int((take_integer(bytes, 1)? != 0).into())),
+        (_, Some(Kind::Int(width))) => return take_integer(bytes, width).map(Value::Int),
+        (_, Some(Kind::Unsigned(width))) => {
+            return Some(Value::Int(take_integer(bytes, width)? & ((1 << (8 * width)) - 1)));
+        }
+        (_, Some(Kind::Float)) => {
+            return Some(Value::Float(f64::from_bits(take_integer(bytes, 8)?.cast_unsigned())));
+        }
+        (_, Some(Kind::Uuid)) => return Some(Value::Bytes(bytes.split_off(..16)?.to_vec())),
         _ if at.is_flexible => i64::try_from(take_varint(bytes)?).ok()? - 1,
         _ => take_integer(bytes, length_width(ty))?,
     };
@@ -307,13 +325,19 @@ fn decode_value(ty: &Wire, bytes: &mut &[u8], at: At) -> Option<Value> {
     }
 
     let length = usize::try_from(length).ok()?;
-    match ty {
-        Wire::Array(element) => (0..length)
-            .map(|_| decode_value(element, bytes, at))
-            .collect::<Option<_>>()
-            .map(Value::Array),
-        _ => String::from_utf8(bytes.split_off(..length)?.to_vec()).ok().map(Value::Text),
-    }
+    let Wire::Array(element, keys) = &ty.wire else {
+        let taken = bytes.split_off(..length)?.to_vec();
+        return if ty.kind() == Some(Kind::Text) {
+            String::from_utf8(taken).ok().map(Value::Text)
+        } else {
+            Some(Value::Bytes(taken))
+        };
+    };
+    let is_valid = |it: &Value| *it != Value::None && (accepts(element, it) || !at.validates);
+    let elements: Vec<_> = (0..length)
+        .map(|_| decode_value(element, bytes, at).filter(is_valid))
+        .collect::<Option<_>>()?;
+    (!has_duplicates(*keys, &elements)).then_some(Value::Array(elements))
 }
 
 fn take_integer(bytes: &mut &[u8], width: usize) -> Option<i64> {

@@ -1,40 +1,102 @@
-//! Makes up values of the structs, often at or near their defaults.
+//! Generates values of the shapes, often at or near their defaults.
 
-use super::reference::{self, Value};
-use super::shapes::{Field, Null, Outer, Struct, Wire};
-use crate::random::Random;
+use super::Random;
+use super::reference::{absent, accepts, present_default};
+use super::shapes::{Field, Keys, Null, Outer, Struct, Type, Value, Wire};
 
-pub(super) fn of_struct(random: &mut Random, shape: &Struct) -> Value {
-    // A struct is at its default only if all its fields are, so they share these odds.
-    let odds = random.pick(&[1, 2, 8]);
-    let value = |field| match random.one_in(odds) {
-        true => of_field(random, field),
-        false if random.one_in(8) => reference::some_of_the_default(field),
-        false => reference::absent(field),
-    };
-    Value::Struct(shape.fields.iter().map(value).collect())
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Quality {
+    /// A Rust value that a round trip keeps.
+    Kept,
+    /// A Rust value, which may have parts that encoding ignores or rejects.
+    Lossy,
+    /// A value that the schema allows, but the Rust type may be unable to hold.
+    Foreign,
 }
 
-fn of_field(random: &mut Random, field: &Field) -> Value {
-    let mut value = of_type(random, &field.wire, field.has_adapter);
-    if let Null::From(_) = field.null {
-        value = if random.one_in(4) { Value::None } else { value.some() };
-    }
-    if field.outer == Outer::Neither { value } else { value.some() }
+pub(super) struct Values {
+    pub(super) random: Random,
+    /// The version in which most values can be encoded.
+    pub(super) version: i16,
+    pub(super) is_flexible: bool,
+    pub(super) quality: Quality,
 }
 
-fn of_type(random: &mut Random, wire: &Wire, has_adapter: bool) -> Value {
-    match wire {
-        Wire::Int(_) if has_adapter && random.one_in(20) => Value::Int(1 << 31),
-        Wire::Int(_) if has_adapter => Value::Int(random.pick(&[0, 2, 500, i32::MAX.into()])),
-        Wire::Int(_) => Value::Int(random.pick(&[-2, -1, 0, 1, 2, 7, 100])),
-        Wire::Text if random.one_in(20) => Value::Text("long".repeat(40)),
-        Wire::Text => {
-            Value::Text(random.pick(&["", "ab", "ba", "on", "x", "xy", "xyz"]).to_owned())
+impl Values {
+    pub(super) fn of_struct(&mut self, shape: &Struct) -> Value {
+        // A struct is at its default only if all its fields are, so they share these odds.
+        let odds = self.random.pick(&[1, 1, 2, 8]);
+        let variant = self.random.below(shape.fields.len() + 1);
+        let mut fields = Vec::new();
+        for (index, field) in shape.fields.iter().enumerate() {
+            let is_chosen = if shape.is_enum { index == variant } else { self.random.one_in(odds) };
+            let is_wanted = match field.skip {
+                true => self.quality == Quality::Lossy,
+                false => {
+                    field.versions.contains(&self.version)
+                        || field.ignorable
+                        || self.random.one_in(8)
+                }
+            };
+            fields.push(match is_chosen && is_wanted {
+                true => self.of_field(field),
+                false if !shape.is_enum && self.random.one_in(4) => present_default(field),
+                false => absent(field),
+            });
         }
-        Wire::Array(element) => Value::Array(
-            (0..random.below(3)).map(|_| of_type(random, element, has_adapter)).collect(),
-        ),
-        Wire::Struct(nested) => of_struct(random, nested),
+
+        let may_keep = shape.keeps_unknown_tags || self.quality == Quality::Foreign;
+        let has_room = !shape.is_enum || variant == shape.fields.len();
+        let has_unknown = may_keep && has_room && self.is_flexible && self.random.one_in(3);
+        Value::Struct(fields, has_unknown.then(|| (200, vec![1, 2])).into_iter().collect())
+    }
+
+    fn of_field(&mut self, field: &Field) -> Value {
+        let mut value = self.of_type(&field.ty);
+        if let Null::From(_) = field.null {
+            value = if self.random.one_in(4) { Value::None } else { value.some() };
+        }
+        if field.outer == Outer::Neither { value } else { value.some() }
+    }
+
+    fn of_type(&mut self, ty: &Type) -> Value {
+        match &ty.wire {
+            Wire::Scalar(scalar) => {
+                let is_odd = self.random.one_in(4);
+                let mut samples = scalar.kind.samples();
+                samples
+                    .retain(|it| scalar.kind.fits(it) || is_odd && self.quality == Quality::Lossy);
+                samples.retain(|it| accepts(ty, it) || is_odd && self.quality == Quality::Foreign);
+                samples.swap_remove(self.random.below(samples.len()))
+            }
+            Wire::Array(element, keys) => Value::Array(self.elements(element, *keys)),
+            Wire::Struct(shape) => self.of_struct(shape),
+        }
+    }
+
+    fn elements(&mut self, ty: &Type, keys: Keys) -> Vec<Value> {
+        let mut elements: Vec<Value> = Vec::new();
+        for _ in 0..self.random.below(4) {
+            let element = self.of_type(ty);
+            let is_new = elements.iter().all(|other| other.key() != element.key());
+            if is_new || keys == Keys::None || self.quality == Quality::Foreign {
+                elements.push(element);
+            }
+        }
+        if keys == Keys::Sorted && self.quality != Quality::Foreign {
+            elements.sort_by(|a, b| a.key().partial_cmp(b.key()).unwrap());
+        }
+
+        // These two durations differ in Rust, and are equal on the wire.
+        let (mut whole, mut fraction) = (Value::Int(0), Value::Float(0.5));
+        let mut key = ty;
+        if let (Wire::Struct(entry), Keys::Distinct | Keys::Sorted) = (&ty.wire, keys) {
+            key = &entry.fields[0].ty;
+            let with = |key| Value::Struct(vec![key, absent(&entry.fields[1])], Vec::new());
+            (whole, fraction) = (with(whole), with(fraction));
+        }
+        let collides =
+            keys != Keys::None && self.quality == Quality::Lossy && accepts(key, fraction.key());
+        if collides && self.random.one_in(2) { vec![whole, fraction] } else { elements }
     }
 }
