@@ -64,7 +64,8 @@ fn error_of(meta: &RequestMeta<'_>, outcome: &mut Outcome) -> Option<ErrorCode> 
             return Some(ErrorCode::UNKNOWN_SERVER_ERROR);
         };
         let mut first = None;
-        let mut keep = |_, code: ErrorCode| first = first.or(code.is_error().then_some(code));
+        let mut keep =
+            |_, code: ErrorCode| first = first.or_else(|| code.is_error().then_some(code));
         let roles = Roles::with_counterpart(schema, meta.counterpart.response, version);
         _ = roles.for_each_error_code(&body, version, &mut keep);
         first

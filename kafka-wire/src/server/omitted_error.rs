@@ -106,7 +106,9 @@ fn by_schema(
             let is_result =
                 !is_top_level || roles.of(field) == Some(Role::Outcome) || is_typed(field);
             has_code = true;
-            first_error = first_error.or((is_result && code.is_error()).then_some(code));
+            if is_result && code.is_error() {
+                first_error.get_or_insert(code);
+            }
         };
         _ = roles.for_each_error_code(&encode(version)?, version, &mut note);
         let is_hidden = match is_outcome {

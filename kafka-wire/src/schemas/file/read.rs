@@ -180,7 +180,7 @@ fn field(object: &Object<'_>) -> Option<Field> {
         ty,
         ignorable: object.flag("ignorable"),
         map_key: object.flag("mapKey"),
-        entity_type: entity(object).or(marked_entity.map(String::from)),
+        entity_type: entity(object).or_else(|| marked_entity.map(String::from)),
         about,
         zero_copy: object.flag("zeroCopy"),
         fields: fields(object),

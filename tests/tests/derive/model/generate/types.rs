@@ -140,8 +140,12 @@ impl Generator {
     fn parameter(&mut self, fields: &mut [Field]) -> Option<(&'static str, String)> {
         let (is_generic, bounds) = (self.one_in(2), self.pick(&["", "", ": Clone"]));
         // The default of a `Color` may be a variant, which `T` does not have.
- let is_plain =
-            |ty: &Type| ty.with.is_none() && ty.declared.is_none() && !ty.rust.contains("'a") && ty.rust != "Color";
+        let is_plain = |ty: &Type| {
+            ty.with.is_none()
+                && ty.declared.is_none()
+                && !ty.rust.contains("'a")
+                && ty.rust != "Color"
+        };
         let field = fields.iter_mut().filter(|it| is_generic && !it.skip && is_plain(&it.ty));
         let ty = &mut field.max_by_key(|it| it.ty.rust.starts_with("Vec<"))?.ty;
         let argument = match &ty.wire {
