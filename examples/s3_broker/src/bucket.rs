@@ -67,8 +67,8 @@ impl Bucket {
         name.split('/').fold(self.prefix.clone(), Path::join)
     }
 
-    /// Returns a copy of this bucket with a percent-encoded prefix. SlateDB stores its write-ahead
-    /// log and tables under the encoded prefix, but its manifests under the original prefix. The
+    /// Returns a copy of this bucket with a percent-encoded prefix. SlateDB's write-ahead log and
+    /// tables are under the encoded prefix, but its manifests are under the original prefix. The
     /// two prefixes differ only if the original contains special characters.
     pub fn twin(&self) -> Self {
         Self { prefix: Path::from(self.prefix.as_ref()), ..self.clone() }

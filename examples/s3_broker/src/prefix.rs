@@ -75,7 +75,7 @@ pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
     if found.is_none() {
         if twin != *prefix {
             return Err(StoreError::failed(format!(
-                "SlateDB would store the records of prefix {prefix} under {twin}, where a backup \
+                "the broker would store the records of prefix {prefix} under {twin}, where a backup \
                  would miss them; use a path of ASCII letters, digits, `-`, `_`, `.` and `/`"
             )));
         }
@@ -96,7 +96,7 @@ pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
     }
 }
 
-/// Checks an existing prefix whose name contains characters that SlateDB percent-encodes. Release
+/// Checks an existing prefix whose name contains characters that need percent-encoding. Release
 /// 0.1.3 allowed such names. Fails if the records are missing from the [encoded
 /// prefix](Bucket::twin). Otherwise, warns that backups must include both prefixes.
 async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
@@ -109,14 +109,14 @@ async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
     let has_owner = has_objects(bucket, "slatedb/manifest").await?;
     if has_owner && !has_objects(&twin, "slatedb/wal").await? {
         return Err(StoreError::failed(format!(
-            "the records of prefix {prefix} are missing from {}, where SlateDB expects them; \
+            "the records of prefix {prefix} are missing from {}, where the broker expects them; \
              restore them there, or restore all objects to a prefix of ASCII letters and digits",
             twin.prefix
         )));
     }
     tracing::warn!(
-        "the prefix {prefix} stores its records under {}, so backups must include both prefixes, and deleting \
-         records frees no space; {hint}",
+        "the prefix {prefix} stores its records under {}, so backups must include both prefixes; \
+         {hint}",
         twin.prefix
     );
     Ok(())

@@ -15,6 +15,7 @@ mod log;
 mod rows;
 mod scheduler;
 mod session;
+mod split;
 mod sweep;
 
 use std::fmt;
@@ -79,7 +80,7 @@ impl SlateStore {
     /// # Errors
     /// - The object store rejects writes or deletes, or does not support conditional writes.
     /// - The prefix uses a different format, or its oldest objects are missing.
-    /// - The prefix is new and contains a character that SlateDB would percent-encode, such as `ü`,
+    /// - The prefix is new and contains a character that needs percent-encoding, such as `ü`,
     ///   `~` or `%`.
     pub async fn new(
         objects: Arc<dyn ObjectStore>,

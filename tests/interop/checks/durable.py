@@ -52,6 +52,12 @@ def fixtures(command: list[str], name: str, given: argparse.Namespace) -> str:
     return "; ".join(lines)
 
 
+def split_fixture(given: argparse.Namespace) -> str:
+    """A prefix with a special character, whose records are under `z%C3%BCrich`."""
+    with Brokers(S3_BROKER, "--store=file://{}/data/zürich", *stored.OPTIONS) as brokers:
+        return stored.opens_whole(brokers, stored.FIXTURES / "split-11.tar.xz", rollback=given.rollback)
+
+
 def rust_test_on_s3(test: str, url: str) -> str:
     os.environ["S3_BROKER_STORE"] = url
     report = s3_tests("--", "--ignored", test)
@@ -78,6 +84,7 @@ def s3_parts(given: argparse.Namespace, program: Callable[[str], str], bucket: s
             on_new_broker, in_folder, partial(behaves_like_kafka, program("kafka-wire"), given.versions)
         ),
         "folder, fixtures": partial(fixtures, in_folder, "objects", given),
+        "folder, fixtures with special characters": partial(split_fixture, given),
     }
     if not bucket:
         return parts

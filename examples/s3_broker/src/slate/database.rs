@@ -7,7 +7,9 @@ use std::time::Duration;
 use futures_util::future::try_join;
 use kafka_broker::StoreError;
 use slatedb::admin::Admin;
-use slatedb::config::{CompactionWorkerOptions, CompactorOptions, GarbageCollectorOptions};
+use slatedb::config::{
+    CompactionWorkerOptions, CompactorOptions, EpochClaim, GarbageCollectorOptions,
+};
 use slatedb::db_cache::moka::{MokaCache, MokaCacheOptions};
 use slatedb::{
     BlockCachePolicy, CacheTarget, CompactorBuilder, Db, Settings, SstBlockSize,
@@ -20,6 +22,7 @@ use super::compactor::Compactor;
 use super::error::store_error;
 use super::rows::Segments;
 use super::scheduler::{MERGES, Scheduler};
+use super::split::joined;
 use crate::bucket::Bucket;
 use crate::prefix::lost;
 
@@ -69,8 +72,7 @@ impl Database {
         clock: &Arc<Clock>,
         scheduler: &Scheduler,
     ) -> Result<(Db, Claim, Compactor), StoreError> {
-        let admin = Admin::builder(self.bucket.key(FOLDER), Arc::clone(&self.bucket.objects));
-        let admin = admin.build();
+        let admin = Admin::builder(self.bucket.key(FOLDER), joined(&self.bucket)).build();
         loop {
             let read = try_join(admin.read_manifest(None), admin.read_compactions(None));
             let (manifest, compactions) = read.await.map_err(store_error)?;
@@ -124,9 +126,9 @@ impl Database {
     async fn build(&self, writer_epoch: u64, clock: &Arc<Clock>) -> Result<Db, slatedb::Error> {
         let cache = MokaCacheOptions { max_capacity: 64 << 20, ..MokaCacheOptions::default() };
 
-        Db::builder(self.bucket.key(FOLDER), Arc::clone(&self.bucket.objects))
+        Db::builder(self.bucket.key(FOLDER), joined(&self.bucket))
             .with_settings(self.settings())
-            .with_expected_epoch(writer_epoch)
+            .with_epoch_claim(EpochClaim::ExpectCurrent(writer_epoch))
             .with_system_clock(Arc::clone(clock) as _)
             .with_segment_extractor(Arc::new(Segments))
             .with_sst_block_size(BLOCK_SIZE)
@@ -151,7 +153,7 @@ impl Database {
         let clock = Arc::clone(clock);
         let supplier = Arc::new(scheduler.clone());
         Compactor::start(claim.clone(), scheduler.clone(), move || {
-            CompactorBuilder::new(bucket.key(FOLDER), Arc::clone(&bucket.objects))
+            CompactorBuilder::new(bucket.key(FOLDER), joined(&bucket))
                 .with_options(compactor_options())
                 .with_scheduler_supplier(Arc::clone(&supplier) as _)
                 .with_system_clock(Arc::clone(&clock) as _)

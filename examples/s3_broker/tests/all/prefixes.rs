@@ -15,6 +15,7 @@ use url::Url;
 use crate::network::{
     CHAINS_PROBE, Network, Rule, block, create_chains_at, filled, name, scaled_down,
 };
+use crate::tracked::{COLLECTED, busy_and_quiet};
 
 const MARKER: &str = "metadata/0000000000000000000-0000000000";
 
@@ -91,9 +92,9 @@ async fn format_marker_records_slatedb_version_and_rejects_others() {
     network.slate(scaled_down()).await;
 
     let marker = network.memory.get(&MARKER.into()).await.unwrap().bytes().await.unwrap();
-    let version = str::from_utf8(&marker).unwrap().split_whitespace().last().unwrap();
-    let pin = format!("\nslatedb = {{ version = \"={version}\"");
-    assert!(include_str!("../../Cargo.toml").contains(&pin), "{version}");
+    assert_eq!(marker, "kfk2: s3_broker's format 2, on SlateDB 0.18.0\n");
+    // Before you raise this version, check that it and 0.18.0 read each other's objects.
+    assert!(include_str!("../../Cargo.toml").contains("\nslatedb = { version = \"=0.19.0\""));
 
     network.memory.put(&MARKER.into(), "kfk2 0.25".into()).await.unwrap();
     assert_eq!(open_error(&network).await, "the prefix has the unknown format \"kfk2 0.25\"");
@@ -122,7 +123,7 @@ async fn open_fails_if_marker_manifest_or_wal_object_is_missing() {
 }
 
 #[tokio::test]
-async fn rejects_new_prefix_that_slatedb_would_percent_encode() {
+async fn rejects_new_prefix_that_needs_percent_encoding() {
     for (prefix, twin) in [("zürich", "z%C3%BCrich"), ("a/team~1", "a/team%7E1"), ("5%", "5%25")] {
         let network = Arc::<Network>::default();
         let store = SlateStore::new(network.clone(), Path::parse(prefix).unwrap(), scaled_down());
@@ -169,6 +170,27 @@ async fn existing_non_ascii_prefix_opens_and_can_be_migrated() {
     copy("zürich/", "köln/").await;
     let error = open("köln", 3).await.unwrap_err().to_string();
     assert!(error.contains("are missing from k%C3%B6ln,"), "{error}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn existing_non_ascii_prefix_frees_deleted_records() {
+    let network = Arc::<Network>::default();
+    network.slate(scaled_down()).await;
+    let marker = Path::parse(format!("zürich/{MARKER}")).unwrap();
+    network.memory.copy(&MARKER.into(), &marker).await.unwrap();
+    let open = || SlateStore::new(network.clone(), Path::parse("zürich").unwrap(), scaled_down());
+
+    let store = open().await.unwrap();
+    let (busy, mut quiet) = busy_and_quiet(&store).await;
+    store.delete(&busy.name).await.unwrap();
+    tokio::time::sleep(COLLECTED).await;
+
+    let objects = network.objects("").await;
+    let kept: u64 = objects.iter().map(|object| object.size).sum();
+    assert!(kept < 20_000_000 / 10, "{kept} bytes are left of 20 MB");
+    let mut tables = objects.iter().filter(|object| object.location.extension() == Some("sst"));
+    assert!(tables.all(|table| table.location.as_ref().starts_with("z%C3%BCrich/")));
+    quiet.reopen(&open().await.unwrap(), 2).await;
 }
 
 #[tokio::test]
