@@ -80,8 +80,8 @@ async fn measure(workload: &mut Workload) -> BTreeMap<String, f64> {
         measurements.record("calls for a round of housekeeping", workload.rest().await);
         measurements.record("calls for the metadata and for upkeep", upkeep(workload) - before);
 
-        measurements.record("logs", workload.store.count());
-        let heap = held() - workload.store.memory.size();
+        measurements.record("logs", workload.store.remote.sizes().await.len());
+        let heap = held() - workload.store.remote.store.size();
         assert!(heap < store::BUFFER, "the broker keeps a buffer of the store");
         measurements.record("bytes of the heap", heap);
     }

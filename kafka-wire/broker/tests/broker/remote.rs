@@ -15,12 +15,17 @@ pub(crate) struct Remote {
     pub(crate) store: MemoryStore,
     counts: Arc<Mutex<Counts>>,
     delay: Arc<Mutex<Option<Delay>>>,
+    /// How long each response takes after its call has taken effect.
+    response_delay: Arc<Mutex<Duration>>,
+    /// Changes the blocks of each read. Without it, a read returns whole appends, as an object store does.
+    edit_read: Option<fn(&mut Vec<Block>)>,
+    logs: Arc<Mutex<BTreeMap<LogName, Arc<MemoryLog>>>>,
     /// Where each append of each log has ended.
     appends: Arc<Mutex<BTreeSet<(LogName, i64)>>>,
 }
 
 /// How long a call of this method takes on the log with this name.
-type Delay = Box<dyn Fn(&str, &str) -> Duration + Send>;
+type Delay = Box<dyn FnMut(&str, &str) -> Duration + Send>;
 
 #[derive(Debug, Default)]
 pub(crate) struct Counts {
@@ -36,7 +41,7 @@ pub(crate) struct Counts {
 pub(crate) struct RemoteLog {
     remote: Remote,
     name: LogName,
-    log: MemoryLog,
+    log: Arc<MemoryLog>,
 }
 
 /// The round trips since `began`.
@@ -45,6 +50,27 @@ pub(crate) fn trips(began: Instant) -> u128 {
 }
 
 impl Remote {
+    /// Such a store keeps no history.
+    pub(crate) fn with_reads(edit: fn(&mut Vec<Block>)) -> Self {
+        Self { edit_read: Some(edit), ..Self::default() }
+    }
+
+    /// The same storage, for another process.
+    pub(crate) fn for_other_process(&self) -> Self {
+        Self { store: self.store.clone(), edit_read: self.edit_read, ..Self::default() }
+    }
+
+    /// The bytes of each log.
+    pub(crate) async fn sizes(&self) -> Vec<(LogName, usize)> {
+        let logs = self.logs.lock().unwrap().clone();
+        let mut sizes = Vec::new();
+        for (name, log) in logs {
+            let blocks = log.read(0, usize::MAX).await.unwrap();
+            sizes.push((name, blocks.iter().map(|block| block.bytes.len()).sum()));
+        }
+        sizes
+    }
+
     pub(crate) fn counts(&self) -> MutexGuard<'_, Counts> {
         self.counts.lock().unwrap()
     }
@@ -56,14 +82,29 @@ impl Remote {
         std::mem::replace(&mut counts, next)
     }
 
-    pub(crate) fn set_delay(&self, delay: impl Fn(&str, &str) -> Duration + Send + 'static) {
+    pub(crate) fn set_delay(&self, delay: impl FnMut(&str, &str) -> Duration + Send + 'static) {
         *self.delay.lock().unwrap() = Some(Box::new(delay));
     }
 
-    async fn simulate_call(&self, method: &'static str, log: &LogName) {
+    pub(crate) fn set_response_delay(&self, delay: Duration) {
+        *self.response_delay.lock().unwrap() = delay;
+    }
+
+    async fn call<T>(
+        &self,
+        method: &'static str,
+        log: &LogName,
+        call: impl Future<Output = T>,
+    ) -> T {
         *self.counts().calls.entry(method).or_default() += 1;
-        let delay = self.delay.lock().unwrap().as_ref().map_or(TRIP, |it| it(method, log.as_str()));
+        let delay = self.delay.lock().unwrap().as_mut().map_or(TRIP, |it| it(method, log.as_str()));
+        let response_delay = *self.response_delay.lock().unwrap();
         sleep(delay).await;
+        let result = call.await;
+        if !response_delay.is_zero() {
+            sleep(response_delay).await;
+        }
+        result
     }
 }
 
@@ -81,34 +122,39 @@ impl Store for Remote {
     type Log = RemoteLog;
 
     async fn open(&self, name: &LogName, epoch: u64) -> Result<RemoteLog, StoreError> {
-        self.simulate_call("open", name).await;
-        let log = self.store.open(name, epoch).await?;
+        let log = Arc::new(self.call("open", name, self.store.open(name, epoch)).await?);
+        self.logs.lock().unwrap().insert(name.clone(), Arc::clone(&log));
         Ok(RemoteLog { remote: self.clone(), name: name.clone(), log })
     }
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
-        self.simulate_call("delete", name).await;
-        self.store.delete(name).await
+        self.logs.lock().unwrap().remove(name);
+        self.call("delete", name, self.store.delete(name)).await
     }
 }
 
 impl Log for RemoteLog {
     async fn offsets(&self) -> Result<Range<i64>, StoreError> {
-        self.remote.simulate_call("offsets", &self.name).await;
-        self.log.offsets().await
+        self.remote.call("offsets", &self.name, self.log.offsets()).await
     }
 
     async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        self.remote.simulate_call("append", &self.name).await;
-        let end = blocks.last().unwrap().offsets.end;
-        self.remote.appends.lock().unwrap().insert((self.name.clone(), end));
-        self.log.append(blocks).await
+        let append = async {
+            if self.remote.edit_read.is_none() {
+                let end = blocks.last().unwrap().offsets.end;
+                self.remote.appends.lock().unwrap().insert((self.name.clone(), end));
+            }
+            self.log.append(blocks).await
+        };
+        self.remote.call("append", &self.name, append).await
     }
 
-    /// Returns whole appends, as a store of objects does. The blocks are those of the call's start.
+    /// The blocks are those of the call's start.
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
         let mut blocks = self.log.read(offset, max_bytes).await?;
-        while let Some(end) = blocks.last().map(|last| last.offsets.end)
+        self.remote.edit_read.inspect(|edit| edit(&mut blocks));
+        while self.remote.edit_read.is_none()
+            && let Some(end) = blocks.last().map(|last| last.offsets.end)
             && !self.remote.appends.lock().unwrap().contains(&(self.name.clone(), end))
             && let Some(next) = self.log.read(end, 1).await?.pop()
         {
@@ -122,13 +168,13 @@ impl Log for RemoteLog {
             counts.reading += 1;
             counts.most_reading = counts.most_reading.max(counts.reading);
         }
-        self.remote.simulate_call("read", &self.name).await;
+        self.remote.call("read", &self.name, async {}).await;
         self.remote.counts().reading -= 1;
         Ok(blocks)
     }
 
     async fn trim(&self, offset: i64) -> Result<(), StoreError> {
-        self.remote.simulate_call("trim", &self.name).await;
+        self.remote.call("trim", &self.name, async {}).await;
         let before = self.remote.store.size();
         self.log.trim(offset).await?;
         let mut counts = self.remote.counts();
@@ -137,7 +183,6 @@ impl Log for RemoteLog {
     }
 
     async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        self.remote.simulate_call("replace", &self.name).await;
-        self.log.replace(blocks).await
+        self.remote.call("replace", &self.name, self.log.replace(blocks)).await
     }
 }

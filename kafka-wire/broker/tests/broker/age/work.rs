@@ -68,9 +68,9 @@ fn settings(clock: Clock, starts: u64) -> Config {
 
 impl Workload {
     pub(super) async fn begin() -> Self {
-        let store = Metered::default();
+        let store = Metered::new();
         let clock = Clock::new();
-        let broker = Broker::open(store.clone(), settings(clock, 0)).await.unwrap();
+        let broker = Broker::open(store.remote.clone(), settings(clock, 0)).await.unwrap();
         let next_step = Instant::now() + STEP / 2;
 
         let brief = [("retention.ms", "60000"), ("segment.ms", "1000")];
@@ -89,8 +89,9 @@ impl Workload {
         }
         self.starts += 1;
         let before = self.store.calls();
-        self.broker =
-            Broker::open(self.store.clone(), settings(self.clock, self.starts)).await.unwrap();
+        self.broker = Broker::open(self.store.remote.clone(), settings(self.clock, self.starts))
+            .await
+            .unwrap();
         self.next_step = Instant::now() + STEP / 2;
 
         for (topic, partition) in [BRIEF, TABLE] {
@@ -160,7 +161,7 @@ impl Workload {
         let topic = |id| topics.get(&id).unwrap_or(&"the other topics");
 
         let mut bytes = BTreeMap::new();
-        for (name, size) in self.store.sizes().await {
+        for (name, size) in self.store.remote.sizes().await {
             let kind = match name.kind() {
                 LogKind::Records { topic_id, .. } => format!("{}, records", topic(topic_id)),
                 LogKind::Index { topic_id, .. } => format!("{}, index", topic(topic_id)),
