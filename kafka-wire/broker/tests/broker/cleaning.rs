@@ -453,8 +453,7 @@ async fn accepted_batch_with_corrupt_compression_is_readable_and_compacted() {
     bytes[61 + 3] |= 0x80;
     crate::batch_checksum::set_checksum(&mut bytes);
 
-    let mut request = produce(("table", 0), NO_PRODUCER_ID, None, 0, &[""]);
-    request.topic_data[0].partition_data[0].records = Some(bytes.into());
+    let request = produce_batch(("table", 0), bytes);
     let mut client = Client::of(&broker.server());
     assert!(!client.produce(&request).await.error_code.is_error());
     assert_eq!(texts(&broker.read("table", 0, 0, 1000).await.unwrap()), ["old"]);
@@ -475,9 +474,7 @@ async fn batch_that_grows_beyond_the_decompression_limit_stays_readable() {
         for key in 0..count {
             builder.append(clock.now(), Some(&[key]), None, &[]).unwrap();
         }
-        let mut request = produce(("table", 0), NO_PRODUCER_ID, None, 0, &[""]);
-        request.topic_data[0].partition_data[0].records = Some(builder.build().unwrap().into());
-        request
+        produce_batch(("table", 0), builder.build().unwrap())
     };
 
     // Each tombstone takes eight bytes, until a delete horizon lengthens its timestamp delta.

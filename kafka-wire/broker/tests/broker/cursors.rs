@@ -89,8 +89,7 @@ async fn max_bytes_applies_within_a_compressed_batch() {
     for _ in 0..100 {
         builder.append(1, None, Some(&[b'x'; 1000]), &[]).unwrap();
     }
-    let mut request = produce(FIRST, NO_PRODUCER_ID, None, 1, &[""]);
-    request.topic_data[0].partition_data[0].records = Some(builder.build().unwrap().into());
+    let request = produce_batch(FIRST, builder.build().unwrap());
     assert_eq!(Client::of(&broker.server()).produce(&request).await.error_code, E::NONE);
 
     let (mut cursor, reads) = (cursor(&broker, Some(5)).await, broker.status().store["read"].calls);

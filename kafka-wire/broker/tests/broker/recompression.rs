@@ -32,9 +32,7 @@ fn inflating(partition: i32) -> ProduceRequest {
     let options = BatchOptions::new().with_compression(Compression::GZIP);
     let mut builder = RecordBatchBuilder::new(options).unwrap();
     builder.append(1, None, Some(&[7; BATCH]), &[]).unwrap();
-    let mut request = produce(("plain", partition), NO_PRODUCER_ID, None, 1, &[""]);
-    request.topic_data[0].partition_data[0].records = Some(builder.build().unwrap().into());
-    request
+    produce_batch(("plain", partition), builder.build().unwrap())
 }
 
 /// The bytes held by this thread and the runtime's only blocking thread.

@@ -145,8 +145,7 @@ async fn timestamp_searches_pass_over_a_deleted_match() {
         for &timestamp in timestamps {
             batch.append(timestamp, None, Some(b"order"), &[]).unwrap();
         }
-        let mut request = produce(("orders", 0), NO_PRODUCER_ID, None, new, &[""]);
-        request.topic_data[0].partition_data[0].records = Some(batch.build().unwrap().into());
+        let request = produce_batch(("orders", 0), batch.build().unwrap());
         assert_eq!(client.produce(&request).await.error_code, E::NONE);
     }
     // The first batch keeps the deleted record's timestamp as its maximum.

@@ -23,7 +23,7 @@ use kafka_wire::messages::*;
 use kafka_wire::records::{BatchOptions, Decompressor, RecordBatchBuilder};
 use kafka_wire::server::{Peer, Server};
 use kafka_wire::tokio::Connection;
-use kafka_wire::{ApiVersion, Codec, DecodeOptions, ErrorCode, Request, RequestHeader};
+use kafka_wire::{ApiVersion, Codec, DecodeOptions, ErrorCode, Records, Request, RequestHeader};
 use tokio::io::{AsyncWriteExt, DuplexStream};
 use tokio::time::Instant;
 
@@ -184,35 +184,26 @@ pub(crate) struct Writer {
 pub(crate) const NO_PRODUCER_ID: Writer = Writer { id: -1, epoch: -1, sequence: -1 };
 
 /// A Produce request for versions up to 12, with one batch.
-pub(crate) fn produce(
+pub(crate) fn produce_batch(
     (topic, index): (&str, i32),
+    batch: impl Into<Records>,
+) -> ProduceRequest {
+    let data = PartitionProduceData { index, records: Some(batch.into()), ..Default::default() };
+    let topic =
+        TopicProduceData { name: topic.into(), partition_data: vec![data], ..Default::default() };
+    ProduceRequest { acks: -1, timeout_ms: 10_000, topic_data: vec![topic], ..Default::default() }
+}
+
+/// The same with a batch of these values.
+pub(crate) fn produce(
+    place: (&str, i32),
     writer: Writer,
     transactional_id: Option<&str>,
     timestamp: i64,
     values: &[impl AsRef<[u8]>],
 ) -> ProduceRequest {
-    let options = BatchOptions::new().with_producer(writer.id, writer.epoch, writer.sequence);
-    let mut builder =
-        RecordBatchBuilder::new(options.with_transactional(transactional_id.is_some())).unwrap();
-    for value in values {
-        builder.append(timestamp, None, Some(value.as_ref()), &[]).unwrap();
-    }
-    let data = PartitionProduceData {
-        index,
-        records: Some(builder.build().unwrap().into()),
-        ..Default::default()
-    };
-    ProduceRequest {
-        transactional_id: transactional_id.map(Into::into),
-        acks: -1,
-        timeout_ms: 10_000,
-        topic_data: vec![TopicProduceData {
-            name: topic.into(),
-            partition_data: vec![data],
-            ..Default::default()
-        }],
-        ..Default::default()
-    }
+    let records = values.iter().map(|value| (None, Some(value.as_ref())));
+    produce_records(place, writer, transactional_id, timestamp, records)
 }
 
 /// The same with keys. A record without a value is a tombstone.
@@ -223,16 +214,26 @@ pub(crate) fn produce_keyed(
     timestamp: i64,
     records: &[(&str, Option<&str>)],
 ) -> ProduceRequest {
+    let records =
+        records.iter().map(|(key, value)| (Some(key.as_bytes()), value.map(str::as_bytes)));
+    produce_records(place, writer, transactional_id, timestamp, records)
+}
+
+fn produce_records<'a>(
+    place: (&str, i32),
+    writer: Writer,
+    transactional_id: Option<&str>,
+    timestamp: i64,
+    records: impl Iterator<Item = (Option<&'a [u8]>, Option<&'a [u8]>)>,
+) -> ProduceRequest {
     let options = BatchOptions::new().with_producer(writer.id, writer.epoch, writer.sequence);
     let mut builder =
         RecordBatchBuilder::new(options.with_transactional(transactional_id.is_some())).unwrap();
     for (key, value) in records {
-        builder.append(timestamp, Some(key.as_bytes()), value.map(str::as_bytes), &[]).unwrap();
+        builder.append(timestamp, key, value, &[]).unwrap();
     }
-
-    let mut request = produce(place, writer, transactional_id, timestamp, &[""]);
-    request.topic_data[0].partition_data[0].records = Some(builder.build().unwrap().into());
-    request
+    let transactional_id = transactional_id.map(Into::into);
+    ProduceRequest { transactional_id, ..produce_batch(place, builder.build().unwrap()) }
 }
 
 pub(crate) fn produced(mut response: ProduceResponse) -> PartitionProduceResponse {

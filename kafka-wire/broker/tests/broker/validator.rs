@@ -161,8 +161,7 @@ async fn validator_sees_the_same_records_as_consumers_for_any_compression() {
                 RecordBatchBuilder::new(BatchOptions::new().with_compression(compression)).unwrap();
             builder.append(9, Some(b"key"), Some(b"a"), &headers[..]).unwrap();
             builder.append(5, None, None, &[]).unwrap();
-            let mut request = plain((codec, partition), &["replaced"]);
-            request.topic_data[0].partition_data[0].records = Some(builder.build().unwrap().into());
+            let request = produce_batch((codec, partition), builder.build().unwrap());
             assert_eq!(client.produce(&request).await.error_code, E::NONE);
 
             let fetched = client.fetch(&fetch((codec, partition), 0, false)).await.records.unwrap();

@@ -86,9 +86,8 @@ pub(super) async fn with_table(store: impl Store, clock: Clock) -> Broker {
 }
 
 pub(super) async fn send(broker: &Broker, transactional_id: Option<&str>, batch: Vec<u8>) {
-    let mut request = produce(TABLE, NO_PRODUCER_ID, None, 0, &[""]);
+    let mut request = produce_batch(TABLE, batch);
     request.transactional_id = transactional_id.map(Into::into);
-    request.topic_data[0].partition_data[0].records = Some(batch.into());
     assert_eq!(Client::of(&broker.server()).produce(&request).await.error_code, ErrorCode::NONE);
 }
 
