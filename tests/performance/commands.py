@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Compares the CPU time of `convert`, `dump-log` and `explain` with Kafka's tools and tshark, and prints a TSV.
+"""Compares the CPU time of the commands with Kafka's tools and tshark, and prints a TSV.
 
-Usage: commands.py PATH/TO/kafka-wire [ROUNDS]. Needs an optimized build, tshark, and what tests/interop/setup installs.
+Usage: commands.py PATH/TO/kafka-wire [ROUNDS [SUBSTRING]]. SUBSTRING selects cases by their description.
+Needs an optimized build, tshark, and what tests/interop/setup installs.
 
 Each case runs on an input and on one ten times as large, in turn with its baseline, and the fastest round counts.
 The ratio compares the time that the larger input adds, which leaves out startup and most of the JVM's warm-up.
@@ -26,9 +27,13 @@ NOW = 1_700_000_000_000
 FILE = "00000000000000000000.log"
 JAVA = ["java", "-XX:+UseSerialGC", "-Xms1g", "-cp", f"{CACHE}/classes:{CACHE}/lib/*"]
 DUMP = [*JAVA, "org.apache.kafka.tools.DumpLogSegments", "--files", FILE]
+GENERATOR = "org.apache.kafka.message.MessageGenerator -p wide -i schemas -o java -m MessageDataGenerator"
+# What follows a command's options, if it is not FILE.
+OPERANDS = {"convert": [], "import-schema": ["schemas", "--out", "rust"]}
 TSHARK = ["tshark", "-n", "-r", FILE]
 BASELINES = {
     "Kafka's JSON converters": [*JAVA, "Messages"],
+    "Kafka's generator": [*JAVA, *GENERATOR.split()],
     "DumpLogSegments": DUMP,
     "DumpLogSegments --deep-iteration": [*DUMP, "--deep-iteration"],
     "DumpLogSegments --print-data-log": [*DUMP, "--print-data-log"],
@@ -99,6 +104,14 @@ def capture(exchanges: int, request: bytes, response: bytes) -> bytes:
     return b"".join(packets)
 
 
+def schema(structs: int, fields: int) -> bytes:
+    """A message with an array of each struct."""
+    members = [{"name": f"Field{n}", "type": "int32", "versions": f"{n % 4}+"} for n in range(fields)]
+    arrays = [{"name": f"List{n}", "type": f"[]Item{n}", "versions": "0+", "fields": members} for n in range(structs)]
+    head = {"type": "data", "name": "Wide", "validVersions": "0-3", "flexibleVersions": "2+"}
+    return json.dumps(head | {"fields": arrays}, indent=2).encode()
+
+
 TEXT = b'{"order":12345,"customer":"c-0042","items":["book","lamp"],"total":59.90,"status":"payment-pending"}'
 COMMIT_KEY = b"\0\1" + body("../group-coordinator/OffsetCommitKey", 0, group="billing", topic="orders", partition=3)
 COMMIT = b"\0\3" + body("../group-coordinator/OffsetCommitValue", 3, offset=123_456, commitTimestamp=NOW)
@@ -134,10 +147,13 @@ def decoded(topic: str, decoder: str) -> dict[str, str]:
 
 RECORDS = dict.fromkeys(["dump-log", "dump-log --json"], "DumpLogSegments --print-data-log")
 CHECKS = {"dump-log --batches": "DumpLogSegments", "dump-log --verify": "DumpLogSegments --deep-iteration"}
+IMPORT = {"import-schema": "Kafka's generator"}
 TREES = {"explain": "tshark -O kafka", "explain --json": "tshark -T json -J kafka"}
 CASES: list[Case] = [
     *conversions("hex"),
     *conversions("json"),
+    ("{} structs of 10 fields", 2_000, lambda n: schema(n, 10), IMPORT),
+    ("a struct of {} fields", 5_000, lambda n: schema(1, n), IMPORT),
     ("{} records of 100 bytes, 100 per batch", 1_000_000, lambda n: segment(n, 100, b"key", TEXT), RECORDS | CHECKS),
     ("{} batches of one record", 300_000, lambda n: segment(n, 1, b"key", TEXT), RECORDS | CHECKS),
     ("100 records of {} bytes", 1_000_000, lambda n: segment(100, 1, None, TEXT * (n // len(TEXT))), RECORDS),
@@ -178,14 +194,19 @@ def seconds(command: Sequence[str], directory: pathlib.Path) -> float:
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 
-def main(program: str, rounds: int) -> None:
-    print("call", "input", "baseline", "ratio", "growth for ten times the input", sep="\t")
+def main(program: str, rounds: int, wanted: str) -> None:
+    print("call", "input", "baseline", "ratio", "growth", sep="\t")
     with tempfile.TemporaryDirectory() as one, tempfile.TemporaryDirectory() as other:
         directories = pathlib.Path(one), pathlib.Path(other)
+        for directory in directories:
+            (directory / "schemas").mkdir()
+            (directory / "schemas/Wide.json").symlink_to(directory / FILE)
         for description, size, generate, calls in CASES:
+            if wanted not in description:
+                continue
             for directory, n in zip(directories, (size // 10, size), strict=True):
                 (directory / FILE).write_bytes(generate(n))
-            commands = {call: [program, *call.split(), *[FILE] * (call != "convert")] for call in calls}
+            commands = {call: [program, *call.split(), *OPERANDS.get(call, [FILE])] for call in calls}
             commands |= {name: BASELINES[name] for name in calls.values()}
             runs = [(name, directory) for directory in directories for name in commands] * rounds
             best = dict.fromkeys(runs, float("inf"))
@@ -199,4 +220,4 @@ def main(program: str, rounds: int) -> None:
 
 
 if __name__ == "__main__":
-    main(os.path.abspath(sys.argv[1]), int(sys.argv[2]) if sys.argv[2:] else 3)
+    main(os.path.abspath(sys.argv[1]), int(sys.argv[2]) if sys.argv[2:] else 3, "".join(sys.argv[3:]))

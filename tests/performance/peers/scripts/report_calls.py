@@ -12,11 +12,11 @@ Row = dict[str, str]
 
 def against_fastest() -> dict[str, dict[str, list[Row]]]:
     """Returns the rows by call and input, smallest first, with only the fastest baseline of each."""
-    rows = sorted(read("calls.tsv"), key=ratio)
+    rows = sorted(read("calls*.tsv"), key=ratio)
     fastest = {(row["call"], row["input"], row["scale"]): row for row in rows}
 
     calls: dict[str, dict[str, list[Row]]] = {}
-    for row in read("calls.tsv"):
+    for row in read("calls*.tsv"):
         if row == fastest[row["call"], row["input"], row["scale"]]:
             calls.setdefault(row["call"], {}).setdefault(row["input"], []).append(row)
     return calls
@@ -42,21 +42,14 @@ def summary(call: str, inputs: dict[str, list[Row]]) -> list[str]:
 
 def calls() -> None:
     line(
-        "Our time divided by the fastest baseline's time on the same input: `kafka-wire-codec` 0.7 or"
-        " `kafka-protocol` 0.19. Adapters are compared with the same conversions written out, JSON text with Kafka"
-        " 4.4's Java converters and Jackson in a warm JVM, and a `serde_json::Value` with a copy of it. Each input has"
-        " four sizes. *Growth* is the median and the largest factor in our time for ten times the input; it exceeds 10"
-        " where the input outgrows a cache. A client's time is its thread's, including loopback TCP."
+        "Thread CPU time relative to the fastest baseline on the same input, as the median of 31 interleaved rounds."
+        " The libraries are `kafka-wire-codec` 0.7 and `kafka-protocol` 0.19, and Kafka 4.4's JSON converters in a warm"
+        " JVM. *Single-version code* is handwritten, skips tagged fields and has no useful errors, so those rows show"
+        " the derive's overhead. A call without a peer is compared with related work. Each input has four sizes."
+        " *Growth* is the median and the largest factor in our time for ten times the input; it exceeds 10 where the"
+        " input outgrows a cache. A client's time includes loopback TCP."
     )
     line()
     measured = against_fastest()
     head = ["call", "mean", "worst", "worst input", "its baseline", "growth"]
     table(head, [summary(call, inputs) for call, inputs in measured.items()])
-
-    line("`to_bytes` for each input:")
-    line()
-    cells = [
-        [name, *(f"{size(int(row['bytes']))}: {ratio(row):.2f}×" for row in sizes)]
-        for name, sizes in measured["to_bytes"].items()
-    ]
-    table(["input", "× 1", "× 10", "× 100", "× 1,000"], cells)

@@ -8,25 +8,13 @@ from results import PEERS, RESULTS, lines
 
 def every_message():
     """Writes the output of `catalogue/compare`, which `.ci/instructions --bless` stores."""
-    rows = []
-    for versions, name in [("newest", "expected.tsv"), ("oldest", "expected_oldest.tsv")]:
-        found = means(name)
-        for op in ["decode", "encode"]:
-            for size_of in ["small", "mid"]:
-                rows.append([f"{versions}, {size_of}, {op}"] + ratios(found, op, size_of))
-    line("Our instruction count relative to kafka-protocol 0.19, on the same bytes, for the 191 messages"
-         " that both crates support, in their newest and oldest common versions. Arrays "
-         "have one element in a small message, and 8, 4 and 3 elements by depth in a mid one. "
-         "Parentheses show the counts of the worst message; the worst to encode have only a few bytes.")
+    found = means("expected.tsv")
+    line("The same for the newest versions in instructions, including `malloc` and `free`. callgrind counts them, so "
+         "they do not depend on the machine's load.")
     line()
-    table(["", "best", "geometric mean", "worst"], rows)
-    subset("expected_daily.tsv",
-           "The same for the requests and responses of 32 APIs of daily traffic (`catalogue/daily.txt`), in "
-           "their newest versions.")
-    subset("expected_records.tsv",
-           "Instruction ratios for 82 KRaft, coordinator and storage records. kafka-protocol does not publish "
-           "them, so we measured the output of its code generator (`catalogue/README.md`).")
-    clients()
+    table(["", "best", "geometric mean", "worst"],
+          [[f"{size_of}, {op}"] + ratios(found, op, size_of)
+           for op in ["decode", "encode"] for size_of in ["small", "mid"]])
 
 
 def times():
@@ -37,8 +25,10 @@ def times():
         for op in ["decode", "encode"]:
             for size_of in ["small", "mid"]:
                 rows.append([f"{versions}, {size_of}, {op}"] + ratios(found, op, size_of))
-    line("The ratios of the section above in thread CPU time, each the median of five rounds in which both take "
-         "turns. Both are built in one codegen unit. Parentheses show the nanoseconds of the worst message.")
+    line("Thread CPU time relative to kafka-protocol 0.19, on the same bytes, for the 191 messages that both crates "
+         "support, in their newest and oldest common versions. Arrays have one element in a small message, and 8, 4 "
+         "and 3 elements by depth in a mid one. Each time is the median of five interleaved rounds, and both crates "
+         "are built in one codegen unit. Parentheses show the nanoseconds of the worst message.")
     line()
     table(["", "best", "geometric mean", "worst"], rows)
 
@@ -62,25 +52,6 @@ def compared(rows):
         # The rows are sorted, so the first one is the worst message.
         found.setdefault((kind, op, of), rest)
     return found
-
-
-def subset(name, caption):
-    found = means(name)
-    line(caption)
-    line()
-    rows = [[f"{size_of}, {op}"] + ratios(found, op, size_of)
-            for op in ["decode", "encode"] for size_of in ["small", "mid"]]
-    table(["", "best", "geometric mean", "worst"], rows)
-
-
-def clients():
-    found = means("expected_clients.tsv")
-    line("The same for frames that older clients exchanged with Kafka 4.4, one of each message and version.")
-    line()
-    names = sorted({of for _, _, of in found}, key=str.lower)
-    rows = [[f"{name}, {op}"] + ratios(found, op, name)
-            for op in ["decode", "encode"] for name in names]
-    table(["", "best", "geometric mean", "worst"], rows)
 
 
 def allocated():

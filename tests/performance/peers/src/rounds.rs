@@ -1,8 +1,7 @@
-//! Interleaved timing: in each round, each operation runs one batch, in varying order. Only ratios
-//! within a round are meaningful.
+//! Interleaved timing: in each round, each operation runs one batch, and another one starts.
+//! Only ratios within a round are meaningful.
 
 use crate::cpu_time::cpu_ns;
-use crate::frames::Rng;
 
 /// Sorts the values.
 pub fn median(values: &mut [f64]) -> f64 {
@@ -50,13 +49,8 @@ pub fn run(
 ) -> Vec<Times> {
     let mut all: Vec<Times> =
         (0..count).map(|at| Times::calibrate(batch_ns, |iters| repeat(at, iters))).collect();
-    let mut rng = Rng(11);
-    for _ in 0..rounds {
-        let mut order: Vec<usize> = (0..count).collect();
-        for i in (1..order.len()).rev() {
-            order.swap(i, rng.below(i as u64 + 1) as usize);
-        }
-        for at in order {
+    for round in 0..rounds {
+        for at in (0..count).cycle().skip(round % count).take(count) {
             let times = &mut all[at];
             let start = cpu_ns();
             repeat(at, times.iters);

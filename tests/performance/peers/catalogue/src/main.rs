@@ -4,7 +4,6 @@
 //! `catalogue instructions | allocations | times [MESSAGE,…]`; `SAMPLES` names the file of bytes.
 
 mod allocations;
-#[path = "../../src/callgrind.rs"]
 mod callgrind;
 #[path = "../../src/cpu_time.rs"]
 mod cpu_time;

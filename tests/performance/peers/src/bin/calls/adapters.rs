@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use ours::{AsMap, AsString, Each, KafkaMessage, KafkaString, Millis};
 
-use crate::row::{Input, Row, SCALES};
+use peers::row::{Input, Row, SCALES};
 
 const PARTS: &str = "manual conversion";
 

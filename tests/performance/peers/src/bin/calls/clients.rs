@@ -14,8 +14,8 @@ use ours::frame::{SIZE_LENGTH, encode_response};
 use ours::{KafkaMessageOwned, RequestOwned, SupportedVersions, VersionRange};
 use tokio::io::{AsyncWriteExt, BufStream};
 
-use crate::inputs::*;
-use crate::row::{CODEC, Input, Row, SCALES};
+use peers::inputs::*;
+use peers::row::{CODEC, Input, Row, SCALES};
 
 mod codec {
     pub use kafka_wire_codec::generated::fetch_request::FetchRequest;

@@ -9,8 +9,8 @@ use kafka_wire_codec::{Encodable, header};
 use ours::frame::{RequestFrame, SIZE_LENGTH, Splitter, decode_request, encode_request};
 use ours::{DecodeOptions, RequestHeader, RequestOwned};
 
-use crate::inputs::{fetch, produce};
-use crate::row::{CODEC, Input, Row, SCALES};
+use peers::inputs::{fetch, produce};
+use peers::row::{CODEC, Input, Row, SCALES};
 
 mod codec {
     pub use kafka_wire_codec::generated::fetch_request::FetchRequest;

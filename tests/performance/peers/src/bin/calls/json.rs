@@ -7,9 +7,9 @@ use std::hint::black_box;
 use ours::KafkaMessageOwned;
 use ours::json::{from_json, from_str, to_json, to_string};
 
-use crate::inputs::*;
 use crate::java::Converters;
-use crate::row::{Input, Row, SCALES, is_wanted};
+use peers::inputs::*;
+use peers::row::{Input, Row, SCALES, is_wanted};
 
 const JAVA: &str = "Kafka's JSON converters";
 const PARTS: &str = "Value::clone";

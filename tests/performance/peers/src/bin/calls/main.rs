@@ -4,21 +4,27 @@
 //! usage: calls [SUBSTRING]     only the rows whose "CALL INPUT" contains SUBSTRING
 
 mod adapters;
+mod baseline;
 mod batches;
 mod clients;
+mod enums;
+mod evolution;
 mod frames;
-mod inputs;
+mod gateway;
 mod java;
 mod json;
 mod messages;
-mod row;
 
 fn main() {
-    println!("call\tinput\tscale\tbytes\tns\tbaseline\tratio");
+    peers::row::print_header();
     messages::time();
+    baseline::time();
     frames::time();
     adapters::time();
+    enums::time();
     json::time();
     batches::time();
+    gateway::time();
+    evolution::time();
     clients::time();
 }

@@ -8,8 +8,8 @@ use kafka_protocol::protocol::{Decodable, Encodable};
 use kafka_wire_codec::EncodableZeroCopy;
 use ours::{KafkaMessageOwned, Writer};
 
-use crate::inputs::*;
-use crate::row::{CODEC, Input, PROTOCOL, Row, SCALES};
+use peers::inputs::*;
+use peers::row::{CODEC, Input, PROTOCOL, Row, SCALES};
 
 mod codec {
     pub use kafka_wire_codec::generated::describe_configs_response::DescribeConfigsResponse;

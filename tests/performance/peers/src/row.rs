@@ -2,8 +2,8 @@
 
 use std::hint::black_box;
 
-use peers::cpu_time::cpu_ns;
-use peers::rounds::{median, run};
+use crate::cpu_time::cpu_ns;
+use crate::rounds::{median, run};
 
 const ROUNDS: usize = 31;
 const BATCH_NS: u64 = 1_000_000;
@@ -87,6 +87,11 @@ impl<'a> Row<'a> {
         let Self { call, input: Input { name, scale, bytes }, .. } = self;
         println!("{call}\t{name}\t{scale}\t{bytes}\t{ns:.1}\t{baseline}\t{ratio:.3}");
     }
+}
+
+/// Prints the names of the columns.
+pub fn print_header() {
+    println!("call\tinput\tscale\tbytes\tns\tbaseline\tratio");
 }
 
 /// Whether the command line selects this call and input.
