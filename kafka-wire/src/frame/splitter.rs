@@ -93,6 +93,15 @@ impl Splitter {
         !matches!(split(&self.buffer, &self.options), Ok(Split::Incomplete { .. }))
     }
 
+    /// The number of bytes that the next frame still needs, as far as they are known.
+    #[cfg(feature = "std")]
+    pub(crate) fn missing(&self) -> usize {
+        match split(&self.buffer, &self.options) {
+            Ok(Split::Incomplete { missing }) => missing,
+            _ => 0,
+        }
+    }
+
     /// Checks that no partial frame remains. Call this when the stream has ended.
     ///
     /// # Errors

@@ -20,6 +20,9 @@ use kafka_wire::requests::{Received, Requests};
 use kafka_wire::sasl::{self, Login, PasswordMechanism, Passwords, ServerEvent, Users};
 use kafka_wire::{DecodeOptions, KafkaMessage, ResponseHeader};
 
+use crate::counting::usage;
+
+
 #[derive(KafkaMessage)]
 #[kafka(requests)]
 #[allow(dead_code, reason = "the SASL requests are listed to be advertised")]
@@ -134,7 +137,12 @@ struct Scripted {
 
 impl Read for Scripted {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.reads.pop_front().transpose()?.unwrap_or_default().as_ref().read(buffer)
+        let mut step = self.reads.pop_front().transpose()?.unwrap_or_default();
+        let count = step.as_ref().read(buffer)?;
+        if count < step.len() {
+            self.reads.push_front(Ok(step.split_off(count)));
+        }
+        Ok(count)
     }
 }
 
@@ -179,4 +187,40 @@ fn client_recovers_from_a_read_timeout_and_fails_on_eof() {
     }
     let mut cut = Connection::new(&b"\0\0\0\x04ab"[..], DecodeOptions::new());
     assert_eq!(cut.next_frame().unwrap_err().kind(), ErrorKind::UnexpectedEof);
+}
+
+#[test]
+fn large_frames_survive_timeouts_and_keep_their_bytes() {
+    let frame = |length: u32, seed: u32| -> Bytes {
+        let body = (0..length).map(|at| (at % 251 + seed).to_le_bytes()[0]);
+        length.to_be_bytes().into_iter().chain(body).collect()
+    };
+    let frames = [frame(300_000, 0), frame(5, 1), frame(70_000, 2), frame(1 << 20, 3)];
+    let stream = [frames.concat(), frame(100_000, 4)[..50_000].to_vec()].concat();
+    for step in [1_000, 16_387, 400_000] {
+        let steps = stream.chunks(step).map(|chunk| Ok(Bytes::copy_from_slice(chunk)));
+        let reads = steps.flat_map(|step| [Err(ErrorKind::TimedOut.into()), step]).collect();
+        let scripted = Scripted { reads, ..Default::default() };
+        let mut connection = Connection::new(scripted, DecodeOptions::new());
+
+        let mut received = Vec::new();
+        let end = loop {
+            match connection.next_frame().map_err(|error| error.kind()) {
+                Ok(frame) => received.push(frame.unwrap()),
+                Err(ErrorKind::TimedOut) => {}
+                Err(kind) => break kind,
+            }
+        };
+        assert!(received == frames, "steps of {step} bytes");
+        assert_eq!(end, ErrorKind::UnexpectedEof);
+    }
+}
+
+#[test]
+fn announced_size_allocates_nothing() {
+    let stream = [&(90_u32 << 20).to_be_bytes()[..], &[7; 100_000]].concat();
+    let mut connection = Connection::new(&stream[..], DecodeOptions::new());
+    let (error, usage) = usage(|| connection.next_frame().unwrap_err());
+    assert_eq!(error.kind(), ErrorKind::UnexpectedEof);
+    assert!(usage.peak < 4 * stream.len(), "{usage:?}");
 }
