@@ -10,7 +10,7 @@ use bytes::{Bytes, BytesMut};
 use super::{LONG, Writer, scratch};
 use crate::error::EncodeError;
 
-/// For contiguous output, copying a shorter value twice is cheaper than cloning and dropping it.
+/// For `to_bytes`, copying a shorter value twice is cheaper than cloning and dropping it.
 const COPIED_BELOW: usize = 4096;
 
 impl Writer {
@@ -44,7 +44,8 @@ impl Writer {
         buf: &mut BytesMut,
         write: impl FnOnce(&mut Self) -> Result<(), EncodeError>,
     ) -> Result<(), EncodeError> {
-        scratch::encode(COPIED_BELOW, write, |writer| {
+        // `buf` cannot take the scratch buffer over, so keep more values out of it.
+        scratch::encode(LONG, write, |writer| {
             buf.reserve(writer.written());
             writer.for_each_piece(|piece| buf.extend_from_slice(piece));
         })
