@@ -137,6 +137,7 @@ fn rename_body(
         lookup,
         node_id: None,
         last_type: None,
+        classes: Default::default(),
         visitor,
     };
     visit.structure(&mut reader, &message.root, &mut copy).map_err(|error| match error {

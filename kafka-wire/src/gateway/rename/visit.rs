@@ -1,6 +1,7 @@
 //! Walks an encoded message and passes its names, ids and addresses to the visitor.
 
 use alloc::borrow::Cow;
+use core::ptr;
 
 use super::copy::Copy;
 use super::lookup::Lookup;
@@ -27,8 +28,12 @@ pub(super) struct Visit<'v> {
     /// The last resource or key type, with the struct offset and the field that it was read for.
     /// Without this cache, each element of an array of names would read the whole struct again.
     pub(super) last_type: Option<(usize, &'static FieldSchema, i64)>,
+    pub(super) classes: Classes,
     pub(super) visitor: &'v mut dyn FnMut(&mut Named<'_>),
 }
+
+/// The classes of recent fields, by address, so that each array element does not search the tables.
+pub(super) type Classes = [Option<(&'static StructSchema, &'static FieldSchema, Class)>; 16];
 
 /// The field being visited, with its class and enclosing struct.
 #[derive(Clone, Copy)]
@@ -112,7 +117,7 @@ impl Visit<'_> {
         field: &'static FieldSchema,
         copy: &mut Copy<'a>,
     ) -> Result<(), GatewayError> {
-        let class = class(self.message, self.has_table, structure, field);
+        let class = self.class_of(structure, field);
         let null = field.null(reader.version());
         let (shown, class, null) = match &self.twin {
             // The custom field's attributes take precedence.
@@ -131,6 +136,26 @@ impl Visit<'_> {
             let site = Site { field: shown, class, start, structure };
             self.value(reader, &field.ty, null, site, copy)
         })
+    }
+
+    fn class_of(&mut self, structure: &'static StructSchema, field: &'static FieldSchema) -> Class {
+        let slot = ptr::from_ref(field).addr() / size_of::<FieldSchema>() % self.classes.len();
+        #[expect(clippy::indexing_slicing, reason = "the slot is a remainder of the length")]
+        let cached = &mut self.classes[slot];
+        match *cached {
+            Some((owner, known, class)) if ptr::eq(known, field) && ptr::eq(owner, structure) => {
+                class
+            }
+            _ => {
+                cached
+                    .insert((
+                        structure,
+                        field,
+                        class(self.message, self.has_table, structure, field),
+                    ))
+                    .2
+            }
+        }
     }
 
     fn value<'a>(
