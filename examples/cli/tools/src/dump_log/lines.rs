@@ -1,6 +1,6 @@
 //! Formats batches and records as text or JSON.
 
-use std::fmt::{self, Debug, Display, Formatter};
+use std::fmt::{self, Display, Formatter};
 use std::time::Duration;
 
 use base64::Engine as _;
@@ -11,7 +11,7 @@ use kafka_wire::records::{Record, RecordBatch, RecordHeader};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use crate::dump_log::content::{Content, Decoded};
-use crate::{hex_digits, utc};
+use crate::utc;
 
 /// Maximum number of key or value bytes shown in text output.
 const SHOWN: usize = 80;
@@ -94,8 +94,13 @@ impl Display for RecordLine<'_> {
             _ => write!(f, "{} = {}", Shown(record.key), Shown(record.value))?,
         }
         for header in record.headers {
-            let key = String::from_utf8_lossy(header.key);
-            write!(f, "  {}: {}", key.escape_debug(), Shown(header.value))?;
+            f.write_str("  ")?;
+            match plain(header.key) {
+                Some(key) => f.write_str(key)?,
+                None => String::from_utf8_lossy(header.key).escape_debug().fmt(f)?,
+            }
+            f.write_str(": ")?;
+            Shown(header.value).fmt(f)?;
         }
         match &content.decoded {
             Decoded::Unknown => f.write_str("  (unknown type or version)"),
@@ -158,10 +163,17 @@ impl Serialize for RecordLine<'_> {
             _ => {}
         }
         if !record.headers.is_empty() {
-            let headers: Vec<_> = record.headers.iter().map(HeaderJson).collect();
-            map.serialize_entry("headers", &headers)?;
+            map.serialize_entry("headers", &HeadersJson(record))?;
         }
         map.end()
+    }
+}
+
+struct HeadersJson<'a>(&'a Record<'a>);
+
+impl Serialize for HeadersJson<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(self.0.headers.iter().map(HeaderJson))
     }
 }
 
@@ -196,18 +208,29 @@ struct Shown<'a>(Option<&'a [u8]>);
 impl Display for Shown<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let Some(bytes) = self.0 else { return f.write_str("null") };
+        if bytes.len() <= SHOWN
+            && let Some(text) = plain(bytes)
+        {
+            return ["\"", text, "\""].into_iter().try_for_each(|part| f.write_str(part));
+        }
         match str::from_utf8(bytes) {
             Ok(text) => {
                 let head = (0..=SHOWN.min(text.len())).rev().find_map(|end| text.get(..end));
-                Debug::fmt(head.unwrap_or_default().trim_end_matches('\u{fffd}'), f)?;
+                fmt::Debug::fmt(head.unwrap_or_default().trim_end_matches('\u{fffd}'), f)?;
             }
-            Err(_) => write!(f, "0x{}", hex_digits::encode(bytes.get(..SHOWN).unwrap_or(bytes)))?,
+            Err(_) => write!(f, "0x{}", hex::encode(bytes.get(..SHOWN).unwrap_or(bytes)))?,
         }
         match bytes.len() {
             length if length > SHOWN => write!(f, "… ({length} bytes)"),
             _ => Ok(()),
         }
     }
+}
+
+/// Returns `bytes` as text if they need no escapes, which spares formatting each character.
+fn plain(bytes: &[u8]) -> Option<&str> {
+    let is_plain = |byte: &u8| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\'' | b'\\');
+    bytes.iter().all(is_plain).then(|| str::from_utf8(bytes).ok())?
 }
 
 /// Formats a timestamp as date and time, or as a number if it is out of range.

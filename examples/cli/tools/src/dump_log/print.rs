@@ -2,6 +2,7 @@
 
 use std::fmt::{self, Write as _};
 use std::io::{self, Write};
+use std::mem;
 use std::path::Path;
 
 use examples_support::escape;
@@ -21,7 +22,7 @@ use crate::dump_log::lines::{BatchJson, RecordLine, batch_text, time};
 #[derive(Debug)]
 pub(crate) struct Printer<W> {
     out: W,
-    /// A reused buffer for a line of text.
+    /// A reused buffer for a line.
     line: String,
     form: Form,
     records: bool,
@@ -198,6 +199,10 @@ impl<W: Write> Printer<W> {
     }
 
     fn json(&mut self, value: &impl Serialize) -> io::Result<()> {
-        writeln!(self.out, "{}", escape::json(&serde_json::to_string(value)?))
+        let mut line = mem::take(&mut self.line).into_bytes();
+        line.clear();
+        serde_json::to_writer(&mut line, value)?;
+        self.line = String::from_utf8(line).map_err(io::Error::other)?;
+        writeln!(self.out, "{}", escape::json(&self.line))
     }
 }
