@@ -159,8 +159,8 @@ fn check_codecs_agree(by_schema: &[u8], derived: &[u8]) -> Result<()> {
     if by_schema == derived {
         return Ok(());
     }
-    let by_schema = hex_digits::encode(by_schema);
-    let derived = hex_digits::encode(derived);
+    let by_schema = hex::encode(by_schema);
+    let derived = hex::encode(derived);
     Err(format!("codec mismatch: schema-driven: {by_schema}; derived: {derived}").into())
 }
 

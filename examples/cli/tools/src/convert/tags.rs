@@ -31,7 +31,7 @@ fn field(tag: &Value) -> Option<UnknownTaggedField> {
 
 pub(crate) fn write(fields: &[UnknownTaggedField]) -> Value {
     let tags = fields.iter().map(|UnknownTaggedField { path, tag, value }| {
-        let hex = hex_digits::encode(value);
+        let hex = hex::encode(value);
         if path.is_empty() { json!([tag, hex]) } else { json!([tag, hex, path]) }
     });
     tags.collect()

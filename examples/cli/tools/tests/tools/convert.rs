@@ -98,7 +98,7 @@ fn conversion_replaces_or_drops_json_keys_left_by_an_earlier_run() {
     let line = |rest: &str| format!(r#"{{"message":"EndQuorumEpochResponse","version":1,{rest}}}"#);
     let json = r#""json":{"errorCode":0,"topics":[]}"#;
     assert_converts(
-        &line(r#""error":"hex: Odd number of digits","tags":[[1,""]],"hex":"00000100""#),
+        &line(r#""error":"hex: odd number of digits","tags":[[1,""]],"hex":"00000100""#),
         &line(&format!(r#""hex":"00000100",{json},"again":"00000100""#)),
     );
     assert_converts(
@@ -107,7 +107,7 @@ fn conversion_replaces_or_drops_json_keys_left_by_an_earlier_run() {
     );
     assert_converts(
         &line(r#""error":"old","hex":"0""#),
-        &line(r#""error":"hex: Odd number of digits","hex":"0""#),
+        &line(r#""error":"hex: odd number of digits","hex":"0""#),
     );
 }
 
@@ -166,7 +166,7 @@ fn invalid_lines_get_a_specific_error_message() {
     );
     assert_fails(
         r#"{"message":"ApiVersionsRequest","version":0,"hex":"0"}"#,
-        "hex: Odd number of digits",
+        "hex: odd number of digits",
     );
     assert_fails(
         r#"{"message":"ApiVersionsRequest","version":0,"hex":"00"}"#,
