@@ -4,6 +4,7 @@
 //! `instructions` lists the workloads; `instructions NAME` runs one.
 
 mod borrowed;
+mod calls;
 mod codecs;
 mod json;
 mod messages;
@@ -135,7 +136,7 @@ fn main() {
 
 fn all() -> impl Iterator<Item = &'static Workload> {
     let others = server::WORKLOADS.iter().chain(&pairing::WORKLOADS).chain(&proxy::WORKLOADS);
-    WORKLOADS.iter().chain(others).chain(&json::WORKLOADS)
+    WORKLOADS.iter().chain(others).chain(&json::WORKLOADS).chain(&calls::WORKLOADS)
 }
 
 /// The function that callgrind counts. `inline(never)` keeps it a function of its own.
