@@ -145,7 +145,7 @@ impl<'m> Expansion<'_, 'm> {
         let read = self.read();
         let write = self.write();
         quote! {
-            const LAYOUT: __kafka::WireLayout = __kafka::WireLayout::straight(false, false);
+            const LAYOUT: __kafka::WireLayout = __kafka::WireLayout::straight(false, true);
             #[inline]
             fn read(&mut self, __cursor: &mut __kafka::FieldReader<#de>) { __cursor.tagged_fields(self) }
             #[inline]
@@ -157,8 +157,8 @@ impl<'m> Expansion<'_, 'm> {
             fn read_tags(&mut self, __cursor: &mut __kafka::FieldReader<#de>) { #read }
             fn write_tags(&self, __cursor: &mut __kafka::FieldWriter) { #write }
             #[inline(always)]
-            fn decode(__cursor: &mut __kafka::Reader<#de>) -> __kafka::Result<Self, __kafka::DecodeError> {
-                if __cursor.no_tagged_fields() { __kafka::Ok(#default) } else { __cursor.tagged_fields(#default) }
+            fn decode(_: &mut __kafka::Reader<#de>) -> __kafka::Result<Self, __kafka::DecodeError> {
+                __kafka::Ok(#default)
             }
             #[inline(always)]
             fn encode(&self, __cursor: &mut __kafka::Writer) -> __kafka::Result<(), __kafka::EncodeError> {

@@ -31,6 +31,17 @@ impl<'de> FieldReader<'de> {
         schema: &'static StructSchema,
         unknown: Option<&mut TaggedFields>,
         read: &mut dyn FnMut(u16, &mut Self),
+        ) {
+        self.inlined_section(schema, unknown, read);
+    }
+
+    /// Same as [`section`](Self::section), without a dynamic call per field.
+    #[inline(always)]
+    pub(super) fn inlined_section(
+        &mut self,
+        schema: &'static StructSchema,
+        unknown: Option<&mut TaggedFields>,
+        read: impl FnMut(u16, &mut Self),
     ) {
         if self.error.is_none()
             && let Err(error) = self.read_section(schema, unknown, read)
@@ -39,11 +50,12 @@ impl<'de> FieldReader<'de> {
         }
     }
 
+        #[inline(always)]
     fn read_section(
         &mut self,
         schema: &'static StructSchema,
         mut unknown: Option<&mut TaggedFields>,
-        read: &mut dyn FnMut(u16, &mut Self),
+        mut read: impl FnMut(u16, &mut Self),
     ) -> Result<(), DecodeError> {
         let mut tags = self.reader.tags()?;
         while let Some(tag) = self.reader.next_tag(&mut tags, schema)? {

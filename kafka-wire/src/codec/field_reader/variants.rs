@@ -21,7 +21,7 @@ impl StructSchema {
         let offset = fields.reader.offset();
         let mut unknown = TaggedFields::new();
         let mut known = None;
-        fields.section(self, Some(&mut unknown), &mut |index, fields| {
+        fields.inlined_section(self, Some(&mut unknown), |index, fields| {
             let Some(variant) = self.fields.get(usize::from(index)) else { return };
             match (is_present(variant, &mut fields.reader), known.zip(variant.tag)) {
                 (Err(error), _) => fields.fail(error, index),
