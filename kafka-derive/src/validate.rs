@@ -145,8 +145,8 @@ pub(crate) fn model_of(declaration: &str) -> Model {
 mod tests {
     #[test]
     fn errors_md_lists_every_rule() {
-        let table = kafka_rules::table();
+        let list = kafka_rules::mistakes();
         let reference = include_str!("../ERRORS.md");
-        assert!(reference.contains(&format!("\n{table}\n")), "the table is:\n{table}");
+        assert!(reference.contains(&format!("\n{list}\n")), "the list is:\n{list}");
     }
 }

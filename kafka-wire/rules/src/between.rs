@@ -11,25 +11,17 @@ pub(crate) const RULES: &[Rule<()>] = &[
     Rule {
         name: "a_struct_exists_where_it_is_used",
         mistake: "a field in versions that its struct or nested message does not have",
-        instead: "`versions = \"…\"` on the field",
         check: (),
     },
     Rule {
         name: "a_struct_can_occur",
         mistake: "a field that holds a struct, in none of the message's versions",
-        instead: "no field, or the field's version on the message",
         check: (),
     },
-    Rule {
-        name: "a_struct_has_versions",
-        mistake: "a nested struct with no versions",
-        instead: "the versions that use it",
-        check: (),
-    },
+    Rule { name: "a_struct_has_versions", mistake: "a nested struct with no versions", check: () },
     Rule {
         name: "a_response_shares_versions",
         mistake: "a response that has no version in common with its request",
-        instead: "versions in common",
         check: (),
     },
 ];

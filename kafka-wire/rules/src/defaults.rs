@@ -15,10 +15,8 @@ pub(crate) const OF_FIELD: Group<FieldRule> = Group {
     subject: Subject::Default,
     rules: rules! {
         a_default_null_is_legal_everywhere:
-            "null as the default although some version does not allow null" =>
-            "`default = empty` or a value",
-        a_default_is_of_its_type:
-            "a default of the wrong type, or one that does not fit" => "the default from the schema",
+            "null as the default although some version does not allow null",
+        a_default_is_of_its_type: "a default of the wrong type, or one that does not fit",
     },
 };
 

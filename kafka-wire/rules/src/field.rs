@@ -13,24 +13,22 @@ pub const OF_FIELD: &[Group<FieldRule>] = &[
     Group {
         subject: Subject::Note,
         rules: rules! {
-            a_message_is_no_element: "`map_key` on a field of a message" => "no `map_key`",
-            a_map_key_is_not_tagged: "a tagged map key" => "no tag",
-            an_entity_has_its_type: "an entity on the wrong type" => "the entity's type",
+            a_message_is_no_element: "`map_key` on a field of a message",
+            a_map_key_is_not_tagged: "a tagged map key",
+            an_entity_has_its_type: "an entity on the wrong type",
         },
     },
     Group {
         subject: Subject::Nullable,
         rules: rules! {
-            the_type_can_be_null: "`nullable` on a number, bool or UUID" => "no `nullable`",
+            the_type_can_be_null: "`nullable` on a number, bool or UUID",
         },
     },
     Group {
         subject: Subject::Flexible,
         rules: rules! {
-            only_strings_and_bytes_are_compact:
-                "`flexible` on anything but strings and bytes" => "no `flexible`",
-            a_compact_length_is_flexible:
-                "a field's `flexible` beyond the message's" => "a range within those versions",
+            only_strings_and_bytes_are_compact: "`flexible` on anything but strings and bytes",
+            a_compact_length_is_flexible: "a field's `flexible` beyond the message's",
         },
     },
     tags::OF_FIELD,
@@ -41,8 +39,8 @@ pub const OF_FIELD: &[Group<FieldRule>] = &[
 pub const TYPE: Group<FieldRule> = Group {
     subject: Subject::Type,
     rules: rules! {
-        an_array_has_no_arrays: "an array of arrays" => "a struct around the inner array",
-        an_array_has_no_records: "an array of records" => "plain `Records`, or an array of structs if the schema has one",
+        an_array_has_no_arrays: "an array of arrays",
+        an_array_has_no_records: "an array of records",
     },
 };
 

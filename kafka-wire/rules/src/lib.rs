@@ -42,18 +42,14 @@ pub use types::{Json, Null, Primitive, Type};
 pub use version::{ApiVersion, ParseVersionRangeError, VersionRange};
 pub use words::{EntityType, Listener, MessageKind};
 
-/// Renders each rule's mistake and fix as a Markdown table.
+/// Renders each rule's mistake as a Markdown list.
 #[must_use]
 #[inline]
-pub fn table() -> alloc::string::String {
+pub fn mistakes() -> alloc::string::String {
     let of_messages = message::OF_NAME_AND_KEY.iter().chain(message::OF_MESSAGE);
-    let of_messages =
-        of_messages.flat_map(|group| group.rules).map(|rule| (rule.mistake, rule.instead));
-    let of_fields = field::rules().map(|rule| (rule.mistake, rule.instead));
+    let of_messages = of_messages.flat_map(|group| group.rules).map(|rule| rule.mistake);
+    let of_fields = field::rules().map(|rule| rule.mistake);
     let others = [names::RULES, tags::OF_STRUCT, between::RULES];
-    let others = others.into_iter().flatten().map(|rule| (rule.mistake, rule.instead));
-    let rows = of_messages.chain(of_fields).chain(others);
-    let rows = rows.map(|(mistake, instead)| alloc::format!("| {mistake} | {instead} |\n"));
-    alloc::string::String::from("| Mistake | Fix |\n|---|---|\n")
-        + &rows.collect::<alloc::string::String>()
+    let others = others.into_iter().flatten().map(|rule| rule.mistake);
+    of_messages.chain(of_fields).chain(others).flat_map(|mistake| ["- ", mistake, "\n"]).collect()
 }

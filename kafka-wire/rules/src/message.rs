@@ -19,44 +19,41 @@ pub type MessageRule = fn(&Message<'_>) -> Option<Verdict>;
 /// checked for a message with no valid versions.
 pub const OF_NAME_AND_KEY: &[Group<MessageRule>] = &[
     alone(rules! {
-        a_request_is_called_so:
-            "a request whose schema name does not end in `Request`" => "`name = \"…Request\"`",
+        a_request_is_called_so: "a request whose schema name does not end in `Request`",
     }),
     alone(rules! {
-        the_kind_has_an_api_key: "`api_key` on `header` or `data`" => "no `api_key`",
-        the_kind_needs_an_api_key: "a request, response or record without `api_key`" => "`api_key = …`",
-        an_api_key_is_an_int16: "an `api_key` that is not 0 to 32767" => "Kafka's number",
+        the_kind_has_an_api_key: "`api_key` on `header` or `data`",
+        the_kind_needs_an_api_key: "a request, response or record without `api_key`",
+        an_api_key_is_an_int16: "an `api_key` that is not 0 to 32767",
     }),
 ];
 
 /// All message rules other than the name and API key rules.
 pub const OF_MESSAGE: &[Group<MessageRule>] = &[
     alone(rules! {
-        versions_are_given: "a message without `versions`" => "`versions = \"<first>-<last>\"`",
-        versions_are_some: "a message with no versions" => "`\"<first>-<last>\"`",
-        versions_end: "valid versions without an upper bound" => "`\"<first>-<last>\"`",
-        a_coordinator_key_has_version_0:
-            "a coordinator key with versions other than `\"0\"`" => "`\"0\"`",
+        versions_are_given: "a message without `versions`",
+        versions_are_some: "a message with no versions",
+        versions_end: "valid versions without an upper bound",
+        a_coordinator_key_has_version_0: "a coordinator key with versions other than `\"0\"`",
     }),
     alone(rules! {
-        flexible_is_given: "a message without `flexible`" => "`flexible = \"<first>+\"` or `\"none\"`",
-        flexible_has_no_end: "flexible versions with an upper bound" => "an open-ended range",
-        a_coordinator_key_is_not_flexible: "a flexible coordinator key" => "`\"none\"`",
+        flexible_is_given: "a message without `flexible`",
+        flexible_has_no_end: "flexible versions with an upper bound",
+        a_coordinator_key_is_not_flexible: "a flexible coordinator key",
     }),
     alone(rules! {
-        a_request_names_its_response: "a request without `response`" => "`response = …Response`",
-        only_a_request_has_a_response: "`response = …` on any other kind" => "no `response`",
+        a_request_names_its_response: "a request without `response`",
+        only_a_request_has_a_response: "`response = …` on any other kind",
     }),
     alone(rules! {
-        only_a_request_has_listeners: "`listeners` on any other kind" => "no `listeners`",
+        only_a_request_has_listeners: "`listeners` on any other kind",
     }),
     alone(rules! {
-        only_a_request_is_unstable:
-            "`latest_version_unstable` on any other kind" => "no `latest_version_unstable`",
+        only_a_request_is_unstable: "`latest_version_unstable` on any other kind",
     }),
     alone(rules! {
-        only_a_record_has_a_log: "`log` on a kind that is not a record" => "no `log`",
-        a_log_is_a_topic: "a `log` that is not a valid topic name" => "the topic's name",
+        only_a_record_has_a_log: "`log` on a kind that is not a record",
+        a_log_is_a_topic: "a `log` that is not a valid topic name",
     }),
     header_versions::OF_HEADERS,
 ];

@@ -11,19 +11,16 @@ pub(crate) const RULES: &[Rule<()>] = &[
     Rule {
         name: "a_name_is_ascii",
         mistake: "a schema name with anything but ASCII letters and digits, or without a letter first",
-        instead: "`name = \"…\"`",
         check: (),
     },
     Rule {
         name: "a_struct_has_a_capital",
         mistake: "a nested struct whose schema name starts in lower case",
-        instead: "a name that starts with a capital",
         check: (),
     },
     Rule {
         name: "names_are_distinct",
         mistake: "fields whose schema names are equal, or equal in Kafka's snake case (`COUNT` and `Count`)",
-        instead: "`name = \"…\"`",
         check: (),
     },
 ];

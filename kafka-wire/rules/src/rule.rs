@@ -8,10 +8,8 @@ use crate::{Key, Primitive, Text, VersionRange};
 pub struct Rule<Check> {
     /// The rule's identifier, such as `tags_are_distinct`.
     pub name: &'static str,
-    /// A short description of the mistake, shown in the "Mistake" column of `ERRORS.md`.
+    /// A short description of the mistake, listed in `ERRORS.md`.
     pub mistake: &'static str,
-    /// What to write instead, shown in the "Fix" column of `ERRORS.md`.
-    pub instead: &'static str,
     /// The function that checks the rule. It returns a violation if the rule is broken.
     pub check: Check,
 }
@@ -130,11 +128,11 @@ pub const fn never_null(ty: Primitive) -> Text {
 }
 
 macro_rules! rules {
-    ($($check:ident: $mistake:literal => $instead:literal,)+) => {
+    ($($check:ident: $mistake:literal ,)+) => {
         &[$($crate::rule::Rule {
             name: stringify!($check),
             mistake: $mistake,
-            instead: $instead,
+
             check: $check,
         }),+]
     };

@@ -17,17 +17,14 @@ pub use numbers::{are_distinct, first_gap, of_struct};
 pub(crate) const OF_FIELD: Group<FieldRule> = Group {
     subject: Subject::Tag,
     rules: rules! {
-        tagged_versions_need_a_tag: "`tagged_versions` without `tagged`" => "`tagged = <tag>`",
-        a_tag_is_an_int31: "a tag that is not 0 to 2147483647" => "the tag from the schema",
-        records_are_not_tagged: "tagged records" => "no tag",
-        a_tag_is_tagged_somewhere: "a field that is tagged in no version" => "`tagged_versions = \"<first>+\"`",
-        tagged_versions_have_no_end: "tagged versions with an upper bound" => "an open-ended range",
-        tagged_versions_lie_within_versions:
-            "tagged versions outside the field's versions" => "a range within those versions",
-        tagged_versions_are_flexible:
-            "tagged versions outside the flexible ones" => "a range within those versions",
-        tagged_versions_are_nullable_or_not:
-            "null in only some of the tagged versions" => "in all of them or in none",
+        tagged_versions_need_a_tag: "`tagged_versions` without `tagged`",
+        a_tag_is_an_int31: "a tag that is not 0 to 2147483647",
+        records_are_not_tagged: "tagged records",
+        a_tag_is_tagged_somewhere: "a field that is tagged in no version",
+        tagged_versions_have_no_end: "tagged versions with an upper bound",
+        tagged_versions_lie_within_versions: "tagged versions outside the field's versions",
+        tagged_versions_are_flexible: "tagged versions outside the flexible ones",
+        tagged_versions_are_nullable_or_not: "null in only some of the tagged versions",
     },
 };
 

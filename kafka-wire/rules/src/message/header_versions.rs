@@ -14,15 +14,15 @@ use super::MessageRule;
 pub(super) const OF_HEADERS: Group<MessageRule> = Group {
     subject: Subject::Message,
     rules: rules! {
-        only_a_frame_has_a_header: "`header_versions` on any kind but request and response" => "no `header_versions`",
-        headers_begin_with_version_0: "`header_versions` that do not start at version 0" => "the schema's `headerVersions`, or no `header_versions`",
-        headers_leave_no_gap: "`header_versions` with a gap or an overlap" => "the schema's `headerVersions`, or no `header_versions`",
-        headers_have_no_end: "`header_versions` with an upper bound" => "the schema's `headerVersions`, or no `header_versions`",
-        headers_are_of_valid_versions: "a range of `header_versions` above the valid versions" => "the schema's `headerVersions`, or no `header_versions`",
-        a_header_exists: "a header version that does not exist" => "0 to 3 for a request, 0 or 1 for a response",
-        headers_never_fall: "a header version below the one before it" => "the schema's `headerVersions`, or no `header_versions`",
-        the_response_of_api_versions_has_header_0: "a header version other than 0 for `ApiVersionsResponse`" => "`\"0+: 0\"`",
-        a_flexible_version_has_a_flexible_header: "a header without tagged fields for a flexible version" => "the schema's `headerVersions`, or no `header_versions`",
+        only_a_frame_has_a_header: "`header_versions` on any kind but request and response",
+        headers_begin_with_version_0: "`header_versions` that do not start at version 0",
+        headers_leave_no_gap: "`header_versions` with a gap or an overlap",
+        headers_have_no_end: "`header_versions` with an upper bound",
+        headers_are_of_valid_versions: "a range of `header_versions` above the valid versions",
+        a_header_exists: "a header version that does not exist",
+        headers_never_fall: "a header version below the one before it",
+        the_response_of_api_versions_has_header_0: "a header version other than 0 for `ApiVersionsResponse`",
+        a_flexible_version_has_a_flexible_header: "a header without tagged fields for a flexible version",
     },
 };
 

@@ -9,18 +9,8 @@ use crate::{Key, Syntax, Text};
 
 /// The `ERRORS.md` rows for the rules that compare a struct's tags.
 pub(crate) const OF_STRUCT: &[Rule<()>] = &[
-    Rule {
-        name: "tags_are_distinct",
-        mistake: "a tag that another field already has",
-        instead: "the tag from the schema, or an unused tag for a new field",
-        check: (),
-    },
-    Rule {
-        name: "tags_count_up_from_0",
-        mistake: "tags that leave a gap",
-        instead: "the missing number or field, or `private_tags` on the struct",
-        check: (),
-    },
+    Rule { name: "tags_are_distinct", mistake: "a tag that another field already has", check: () },
+    Rule { name: "tags_count_up_from_0", mistake: "tags that leave a gap", check: () },
 ];
 
 /// Checks that a struct's tags are unique and consecutive from 0. The fields may be in any order.
