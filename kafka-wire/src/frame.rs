@@ -280,7 +280,7 @@ fn write_sized(
     )
 }
 
-/// Calls `write`, which must start with a placeholder for the size, and then fills in the size.
+/// Calls `write`, which must start with space for the size, and then fills in the size.
 #[inline(always)]
 fn patch_size(
     writer: &mut Writer,

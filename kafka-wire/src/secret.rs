@@ -4,7 +4,7 @@
 pub(crate) mod fields;
 mod known_configs;
 
-/// The placeholder for a hidden value.
+/// The text that replaces a hidden value.
 pub(crate) const HIDDEN: &str = "(hidden)";
 
 /// The struct name of the entries of a plain `AsMap`, whose values are ordinary data. An export may

@@ -113,7 +113,7 @@ impl TagSection for TaggedFields {
     }
 }
 
-/// The placeholder for structs that discard unknown tagged fields.
+/// The stand-in for structs that discard unknown tagged fields.
 #[diagnostic::do_not_recommend]
 impl TagSection for () {
     #[inline(always)]

@@ -67,7 +67,7 @@ pub struct Secrets {
 }
 
 impl Secrets {
-    /// The placeholder for a redacted secret in JSON.
+    /// The text that replaces a redacted secret in JSON.
     pub const HIDDEN: &'static str = HIDDEN;
 
     /// Finds the secrets in the bytes of a tree, including those in Envelopes and in records.

@@ -183,7 +183,7 @@ fn read_any_response(reader: &mut Reader<'_>, version: i16) -> Result<ResponseHe
     ResponseHeader::read(reader, version)
 }
 
-/// Writes the placeholder for a frame's size and a response header without tagged fields, with one
+/// Writes the space for a frame's size and a response header without tagged fields, with one
 /// capacity check.
 #[inline(always)]
 pub(super) fn start_plain_response(

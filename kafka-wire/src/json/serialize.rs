@@ -16,7 +16,7 @@ use crate::error::DecodeError;
 use crate::schema::{FieldSchema, FieldType, StructSchema};
 use crate::secret::HIDDEN;
 
-/// Says which values to replace with a placeholder.
+/// Says which values to redact.
 pub(crate) trait Redaction: Sync {
     /// Whether any of these input bytes is secret.
     fn hides_any(&self, range: Range<usize>) -> bool;

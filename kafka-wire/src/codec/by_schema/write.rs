@@ -57,7 +57,7 @@ impl Writer {
     /// Begins an array whose count is not known yet. Returns the position of its first element.
     #[inline]
     pub(crate) fn begin_array(&mut self) -> usize {
-        // Null serves as the placeholder: it is as long as the shortest count.
+        // Null reserves the space: it is as long as the shortest count.
         self.put_null();
         self.encoded()
     }

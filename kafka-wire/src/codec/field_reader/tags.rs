@@ -31,7 +31,7 @@ impl<'de> FieldReader<'de> {
         schema: &'static StructSchema,
         unknown: Option<&mut TaggedFields>,
         read: &mut dyn FnMut(u16, &mut Self),
-        ) {
+    ) {
         self.inlined_section(schema, unknown, read);
     }
 
@@ -50,7 +50,7 @@ impl<'de> FieldReader<'de> {
         }
     }
 
-        #[inline(always)]
+    #[inline(always)]
     fn read_section(
         &mut self,
         schema: &'static StructSchema,

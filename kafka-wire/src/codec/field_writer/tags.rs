@@ -10,7 +10,7 @@ use crate::tagged::TaggedFields;
 /// A tag section that is being written.
 #[derive(Debug)]
 pub struct OpenSection<'a> {
-    /// The position in the buffer after the placeholder byte for the count.
+    /// The position in the buffer after the byte reserved for the count.
     start: usize,
     count: usize,
     /// Unknown fields that are still to be written.
@@ -108,7 +108,7 @@ impl FieldWriter {
         }
         section.count += 1;
         let [low, ..] = tag.to_le_bytes();
-        // The tag, and a placeholder byte for the size.
+        // The tag, and a reserved byte for the size.
         if tag >= 0x80 || !self.writer.put_in_room(&[low, 0]) {
             self.begin_any_tag(tag);
         }

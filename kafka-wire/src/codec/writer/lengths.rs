@@ -196,7 +196,7 @@ impl Writer {
         self.end_sized(size)
     }
 
-    /// Writes a one-byte size placeholder, which [`end_sized`](Self::end_sized) fills in.
+    /// Reserves one byte for a size, which [`end_sized`](Self::end_sized) fills in.
     #[inline(always)]
     pub(in crate::codec) fn begin_sized(&mut self) -> (usize, usize) {
         self.put_array([0]);
@@ -209,7 +209,7 @@ impl Writer {
         (self.buf.len(), self.written())
     }
 
-    /// Fills in the size placeholder, shifting the value if its size needs more than one byte.
+    /// Fills in the reserved size, shifting the value if its size needs more than one byte.
     #[inline(always)]
     pub(in crate::codec) fn end_sized(
         &mut self,
@@ -218,7 +218,7 @@ impl Writer {
         self.end_counted(start, self.written().wrapping_sub(before))
     }
 
-    /// Replaces the placeholder byte before `start` with the uvarint `count`, shifting the later
+    /// Replaces the reserved byte before `start` with the uvarint `count`, shifting the later
     /// bytes if needed.
     #[inline(always)]
     pub(in crate::codec) fn end_counted(
@@ -238,7 +238,7 @@ impl Writer {
         self.insert_count(start, count)
     }
 
-    /// Replaces the one-byte placeholder before `start` with `count` as a multi-byte uvarint,
+    /// Replaces the reserved byte before `start` with `count` as a multi-byte uvarint,
     /// shifting the later bytes. The common two-byte case has a fast path that saves two calls.
     #[inline(never)]
     fn insert_count(&mut self, start: usize, count: usize) -> Result<(), EncodeError> {
