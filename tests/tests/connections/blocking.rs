@@ -22,7 +22,6 @@ use kafka_wire::{DecodeOptions, KafkaMessage, ResponseHeader};
 
 use crate::counting::usage;
 
-
 #[derive(KafkaMessage)]
 #[kafka(requests)]
 #[allow(dead_code, reason = "the SASL requests are listed to be advertised")]
