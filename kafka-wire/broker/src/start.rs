@@ -295,7 +295,7 @@ impl Broker {
                 match event {
                     TopicEvent::Removed(name) if name == OFFSETS_TOPIC => groups.clear(),
                     TopicEvent::Removed(name) if name == TRANSACTIONS_TOPIC => transactions.clear(),
-                    TopicEvent::Removed(_) => transactions.kind.producer_ids.note_topic_deletion(),
+                    TopicEvent::Removed(_) => transactions.kind.producer_ids.exempt(i64::MAX),
                     TopicEvent::Put(_) => {}
                 }
             }

@@ -11,7 +11,9 @@ use kafka_coordinator::internal::with_new_producer;
 use kafka_coordinator::transactions::Arrival;
 use kafka_wire::ErrorCode;
 use kafka_wire::internal::ConnectionHandle;
-use kafka_wire::messages::produce::{ProduceRequest, ProduceResponse, TopicProduceResponse};
+use kafka_wire::messages::produce::{
+    PartitionProduceResponse, ProduceRequest, ProduceResponse, TopicProduceResponse,
+};
 use kafka_wire::records::TimestampType;
 use kafka_wire::server::{Answer, Context, Handle, Reply};
 use tokio::time::Instant;
@@ -85,6 +87,7 @@ impl Handle<ProduceRequest> for Broker {
         let validation = Validation { broker: self, request: &request, context, request_timeout };
         let (mut response, mut batches) = validation.run().await;
         response.throttle_time_ms = throttle_time_ms;
+        exempt_rejected_producers(self, &request, &response);
         if let Some(rejoins) = self.0.rejoins.get() {
             // Leave time for the write, because some clients wait no longer than their timeout.
             let limit = Instant::now() + request_timeout * 4 / 5;
@@ -190,6 +193,25 @@ fn arrival(broker: &Broker, producer_id: i64, context: &Context) -> Arrival {
     }
     let is_new = broker.0.transactions.kind.producer_ids.is_new(producer_id);
     with_new_producer(Arrival::new(context.peer().port()), is_new)
+}
+
+/// Lets a producer whose first batch is invalid start at any sequence number, as aiokafka then does.
+fn exempt_rejected_producers(
+    broker: &Broker,
+    request: &ProduceRequest,
+    response: &ProduceResponse,
+) {
+    let sent = request.topic_data.iter().flat_map(|topic| &topic.partition_data);
+    let results = response.responses.iter().flat_map(|topic| &topic.partition_responses);
+    for (data, PartitionProduceResponse { error_code, .. }) in sent.zip(results) {
+        if error_code.is_error()
+            && !error_code.is_retriable()
+            && let Some(Ok(batch)) = data.records.as_ref().and_then(|it| it.batches().next())
+            && batch.base_sequence() == 0
+        {
+            broker.0.transactions.kind.producer_ids.exempt(batch.producer_id());
+        }
+    }
 }
 
 /// Counts the `acks=0` batches that validation has rejected.

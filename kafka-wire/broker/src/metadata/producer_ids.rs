@@ -31,14 +31,15 @@ impl ProducerIds {
         taken
     }
 
-    /// Whether `id` was assigned since startup and since the last topic deletion. An older producer
-    /// may have written to a log that no longer exists, or that a restore has shortened.
+    /// Whether `id` was assigned since startup, and is not exempt. An older producer may have
+    /// written to a log that no longer exists, or that a restore has shortened.
     pub(crate) fn is_new(&self, id: i64) -> bool {
         (self.new.start.load(SeqCst)..self.new.end.load(SeqCst)).contains(&id)
     }
 
-    pub(crate) fn note_topic_deletion(&self) {
-        self.new.start.store(self.new.end.load(SeqCst), SeqCst);
+    /// Stops counting the assigned ids up to `id` as new.
+    pub(crate) fn exempt(&self, id: i64) {
+        self.new.start.fetch_max(id.saturating_add(1).min(self.new.end.load(SeqCst)), SeqCst);
     }
 
     /// Reserves more ids once half are used, so that producers never wait for a metadata write.

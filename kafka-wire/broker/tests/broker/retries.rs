@@ -239,3 +239,12 @@ async fn producer_that_may_have_been_forgotten_starts_anywhere() {
         assert_eq!(send_as(&mut Client::of(&broker.server()), writer, 9).await, E::NONE, "{cause}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn new_producer_can_skip_an_invalid_first_batch() {
+    let (_, _broker, mut client) = start(Limits::default()).await;
+    let writer = new_producer(&mut client).await;
+    let large = produce(FIRST, writer, None, 1, &["x".repeat(2 << 20)]);
+    assert_eq!(client.produce(&large).await.error_code, E::MESSAGE_TOO_LARGE);
+    assert_eq!(send_as(&mut client, writer, 1).await, E::NONE);
+}
