@@ -2,7 +2,6 @@
 //! promoted replica.
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::sync::{Mutex, MutexGuard, Once, PoisonError};
 
 use kafka_broker::StoreError;
@@ -40,7 +39,7 @@ pub(crate) struct Origin {
     pub(crate) history: History,
     pub(crate) is_writable: bool,
     pub(crate) had_tables: bool,
-    name: String,
+    pub(crate) name: String,
 }
 
 /// A server's place in the history of its cluster. A managed service may hide either part.
@@ -149,15 +148,6 @@ impl History {
     /// Whether both timelines are known, and belong to one cluster.
     pub(crate) fn is_comparable(self, other: Self) -> bool {
         self.system == other.system && self.timeline.is_some() && other.timeline.is_some()
-    }
-}
-
-impl fmt::Display for History {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.timeline {
-            Some(timeline) => write!(f, "timeline {timeline}"),
-            None => f.write_str("unknown timeline"),
-        }
     }
 }
 

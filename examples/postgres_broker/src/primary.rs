@@ -27,7 +27,7 @@ type Instance = (History, Option<SystemTime>);
 pub(crate) struct Writes {
     /// The epoch of the last broker startup. A broker starts again before it writes to a promoted
     /// server, so only an old primary can have later writes without a later epoch.
-    pub(crate) epoch: i64,
+    epoch: i64,
     logs: i64,
     /// The sum of the logs' end offsets.
     offsets: i64,
@@ -41,7 +41,7 @@ pub(crate) struct Choice {
     /// The highest epoch that was seen on each timeline, and the server that had it.
     used: BTreeMap<History, (i64, String)>,
     /// The writable servers that the last survey has excluded, and why.
-    excluded: BTreeMap<(String, History), String>,
+    excluded: BTreeMap<String, (History, String)>,
     /// The error, if the last survey found writable servers but could not choose.
     pub(crate) conflict: Option<String>,
 }
@@ -79,7 +79,8 @@ impl Choice {
     /// Judges the servers that have responded to a survey, and returns the primary among them.
     pub(crate) fn update<'a>(&mut self, reports: &'a [Report]) -> Option<&'a Report> {
         let writable = Vec::from_iter(reports.iter().filter(|it| it.origin.is_writable));
-        let is_kept = |it: &&Report| Some(it.instance) == self.primary && self.age(it).is_ok();
+        let is_current = |it: &Report| self.check_age(&it.origin, it.writes).is_ok();
+        let is_kept = |it: &&Report| Some(it.instance) == self.primary && is_current(it);
         let is_primary = |it: &&Report| writable.iter().all(|other| it.supersedes(other));
         let primary = match writable.iter().copied().find(is_kept) {
             Some(kept) => Some(kept).filter(is_primary),
@@ -98,10 +99,12 @@ impl Choice {
         let exclusion = |report: &&Report| {
             let reason = match primary {
                 None => self.conflict.clone(),
-                Some(primary) if primary.instance == report.instance => self.age(report).err(),
+                Some(primary) if primary.instance == report.instance => {
+                    self.check_age(&report.origin, report.writes).err()
+                }
                 Some(primary) => Some(format!("{} has replaced it", primary.origin.server)),
             };
-            Some(((report.origin.server.clone(), report.origin.history), reason?))
+            Some((report.origin.server.clone(), (report.origin.history, reason?)))
         };
         self.excluded = writable.iter().filter_map(exclusion).collect();
         primary
@@ -117,36 +120,27 @@ impl Choice {
 
     /// Fails if the last survey has excluded the server.
     pub(crate) fn check_excluded(&self, origin: &Origin) -> Result<(), String> {
-        let is_meant = |(server, history): &(String, History)| {
-            *server == origin.server && *history == origin.history
-        };
-        self.excluded
-            .iter()
-            .find(|(it, _)| is_meant(it))
-            .map_or(Ok(()), |(_, why)| Err(why.clone()))
+        let excluded = self.excluded.get(&origin.server).filter(|(it, _)| *it == origin.history);
+        excluded.map_or(Ok(()), |(_, reason)| Err(reason.clone()))
     }
 
-    /// Fails if a broker has started on a higher timeline than `history` since `epoch`.
-    pub(crate) fn check_age(&self, history: History, epoch: i64) -> Result<(), String> {
-        let mut newer =
-            self.used.iter().filter(|(it, _)| it.is_comparable(history) && **it > history);
-        let Some((newer, (_, server))) = newer.rfind(|(_, (used, _))| *used > epoch) else {
-            return Ok(());
-        };
-        Err(format!(
-            "the server is on {history}, but a broker has used {server} on {newer}, so it is an \
-             outdated primary; if you restored it on purpose, stop the newer servers or remove them \
-             from the URL, and restart the broker and its standby"
-        ))
-    }
-
-    fn age(&self, report: &Report) -> Result<(), String> {
-        self.check_age(report.origin.history, report.writes.unwrap_or_default().epoch)
+    /// Fails if a broker has started on a higher timeline than the server's since its `writes`.
+    pub(crate) fn check_age(&self, origin: &Origin, writes: Option<Writes>) -> Result<(), String> {
+        let epoch = writes.unwrap_or_default().epoch;
+        let is_newer = |it: &History| it.is_comparable(origin.history) && *it > origin.history;
+        match self.used.iter().rfind(|(history, (used, _))| is_newer(history) && *used > epoch) {
+            Some((_, (_, server))) => Err(format!(
+                "a broker has used {server} on a higher timeline, so this is an outdated primary; \
+                 if you restored it on purpose, stop the newer servers or remove them from the \
+                 URL, and restart the broker and its standby"
+            )),
+            None => Ok(()),
+        }
     }
 }
 
 fn conflict(writable: &[&Report]) -> String {
-    let servers = writable.iter().map(|it| format!("{} ({})", it.origin.server, it.origin.history));
+    let servers = writable.iter().map(|it| format!("{} ({})", it.origin.server, it.origin.name));
     format!(
         "{} are writable at once, and choosing one could lose acknowledged records; stop the \
          server that you do not want to keep, or remove it from the URL",

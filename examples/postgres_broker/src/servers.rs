@@ -149,9 +149,9 @@ impl Servers {
         let origin = Origin::of(&client, &server.name, &self.known.hidden).await?;
         self.check_primary(&origin)?;
         // Reading the epoch takes a round trip, and matters only if a higher timeline is known.
-        if self.choice().check_age(origin.history, 0).is_err() {
-            let writes = Writes::of(&client, &origin).await.unwrap_or_default();
-            self.choice().check_age(origin.history, writes.epoch)?;
+        if self.choice().check_age(&origin, None).is_err() {
+            let writes = Writes::of(&client, &origin).await;
+            self.choice().check_age(&origin, writes)?;
         }
         Ok((client, origin))
     }
