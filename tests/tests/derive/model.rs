@@ -29,7 +29,7 @@ const MESSAGES_PER_PROGRAM: usize = 50;
 #[test]
 #[ignore = "`.ci/run model` runs it"]
 fn random_types_obey_the_laws() {
-    let seeds = env::var("SEEDS").unwrap_or_else(|_| "0..50".to_owned());
+    let seeds = env::var("SEEDS").unwrap_or_else(|_| "160..210".to_owned());
     let (first, end) = seeds.split_once("..").expect("SEEDS=FIRST..END");
     let seeds: Vec<u64> = (first.parse().unwrap()..end.parse().unwrap()).collect();
     let failed = seeds.chunks(MESSAGES_PER_PROGRAM).filter(|seeds| !obey_the_laws(seeds));

@@ -18,6 +18,16 @@ struct Generator {
     first: i16,
     flexible: i16,
     items: Items,
+    odds: Odds,
+}
+
+/// One in so many fields has each feature. Each message has other odds (swarm testing), because rare
+/// combinations occur only where their features are common.
+struct Odds {
+    array: usize,
+    wrapper: usize,
+    tag: usize,
+    adapter: usize,
 }
 
 /// The versions in which a struct occurs, and how many structs enclose it.
@@ -33,9 +43,10 @@ pub(super) fn message(seed: u64) -> Message {
     let first = random.pick(&[0, 0, 1, 2]);
     let last = first + random.pick(&[0, 1, 1, 2, 2]);
     let flexible = random.pick(&[0, 0, first, first, last, last, first + 1, last + 2]);
-    let items = Items::default();
+    let [array, wrapper, tag, adapter] = [(); 4].map(|()| random.pick(&[1, 3, 8]));
+    let (items, odds) = (Items::default(), Odds { array, wrapper, tag, adapter });
     let mut generator =
-        Generator { random, draws: 0, changed_draw: 0, seed, first, flexible, items };
+        Generator { random, draws: 0, changed_draw: 0, seed, first, flexible, items, odds };
 
     let (mut fields, mut mutated) = (Vec::new(), Vec::new());
     for index in 0..2 + generator.below(3) {

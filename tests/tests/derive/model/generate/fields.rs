@@ -30,7 +30,7 @@ impl Generator {
 
         let mut field = plain(index, ty, Scope { first, last, ..scope });
         let tagged_from = self.between(first.max(self.flexible).min(last), last);
-        if self.one_in(3) && last == scope.last && self.flexible <= last {
+        if self.one_in(self.odds.tag) && last == scope.last && self.flexible <= last {
             field.tag = Some((tag, tagged_from));
             field.keys.push(format!("tagged = {tag}"));
         }

@@ -16,7 +16,7 @@ impl Generator {
             _ => self.shared(scope),
         };
         let ty = self.apart(|it| it.wrapped(ty));
-        match self.one_in(4) && has_bytes(&ty) {
+        match self.one_in(self.odds.array) && has_bytes(&ty) {
             true => self.apart(|it| it.array(ty)),
             false => ty,
         }
@@ -24,8 +24,11 @@ impl Generator {
 
     /// Draws the wire type and the Rust type separately, so that a mutation can change only one.
     fn scalar(&mut self, choices: &[Type]) -> Type {
-        let kind = self.pick(choices).kind();
-        self.pick(&choices.iter().filter(|ty| ty.kind() == kind).cloned().collect::<Vec<_>>())
+        let wants_adapter = self.one_in(self.odds.adapter + 1);
+        let choices: Vec<_> =
+            choices.iter().filter(|ty| ty.with.is_some() || !wants_adapter).cloned().collect();
+        let kind = self.pick(&choices).kind();
+        self.pick(&choices.into_iter().filter(|ty| ty.kind() == kind).collect::<Vec<_>>())
     }
 
     /// A struct or enum. A message has few seeds for them, so that several fields get the same one.
@@ -138,7 +141,7 @@ impl Generator {
 
     /// Sometimes replaces the type of a field, or of its elements, with `T`.
     fn parameter(&mut self, fields: &mut [Field]) -> Option<(&'static str, String)> {
-        let (is_generic, bounds) = (self.one_in(2), self.pick(&["", "", ": Clone"]));
+        let (is_generic, bounds) = (!self.one_in(3), self.pick(&["", "", ": Clone"]));
         // The default of a `Color` may be a variant, which `T` does not have.
         let is_plain = |ty: &Type| {
             ty.with.is_none()
@@ -160,7 +163,7 @@ impl Generator {
     fn wrapped(&mut self, mut ty: Type) -> Type {
         let inner = ty.rust.clone();
         let mut item = Item { make: "Self(make(value))".to_owned(), ..Item::default() };
-        match self.below(14) {
+        match self.below(6 + 3 * self.odds.wrapper) {
             0 if matches!(ty.wire, Wire::Struct(_)) && ty.with.is_none() => {
                 ty.rust = format!("Box<{inner}>")
             }
@@ -216,7 +219,7 @@ impl Generator {
 
         let are_field_types =
             fields.iter().all(|it| it.ty.with.is_none() && it.ty.first == scope.first);
-        let entry = if self.one_in(2) && are_field_types && form != "Vec" {
+        let entry = if !self.one_in(4) && are_field_types && form != "Vec" {
             fields[1] = plain(1, fields[1].ty.clone(), scope);
             (fields[0].name, fields[1].name) = ("key".to_owned(), "value".to_owned());
             String::new()
