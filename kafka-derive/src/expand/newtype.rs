@@ -108,9 +108,14 @@ fn adapted(
     let codec = codec.expand(impls, &[], more);
     let absent = default::value(planned);
     let default = codec::default(impls, &[], &quote!(#wrap(#absent)));
-    let wire = impls.with_lifetime(&planned.inner, "'__any");
+    // rustc rejects an unsatisfied bound without a lifetime, and cannot prove an adapter's bounds
+    // for every lifetime of a type that borrows.
+    let wire = &planned.inner;
     // With the adapter's span, rustc reports a wrong adapter only once.
-    let bound = quote_spanned!(wire.span()=> for<'__any> #wire: __kafka::Nullable<'__any>);
+    let bound = match impls.has_lifetimes() {
+        true => quote_spanned!(wire.span()=> #wire: __kafka::Nullable<#de>),
+        false => quote_spanned!(wire.span()=> for<'__any> #wire: __kafka::Nullable<'__any>),
+    };
     let nullable = impls.with_de(quote!(__kafka::Nullable), &[bound], quote!());
     quote!(#default #codec #nullable)
 }

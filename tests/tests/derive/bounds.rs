@@ -87,3 +87,19 @@ fn generic_fields_compile_next_to_adapters() {
     let labels = Labels { entries: [("a", true)].into() };
     assert_eq!(Labels::from_slice(&encode_checked(&labels, 0), 0), Ok(labels));
 }
+
+#[test]
+fn borrowing_newtype_with_an_adapter_can_be_null() {
+    #[derive(Debug, Clone, PartialEq, KafkaMessage)]
+    struct Name<'a>(&'a str);
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Names<'a>(#[kafka(with = Each)] Box<[Name<'a>]>);
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Group<'a> {
+        names: Option<Names<'a>>,
+    }
+
+    let names = Some(Names([Name("a")].into()));
+    assert_eq!(Group::from_slice(b"\x02\x02a\0", 0), Ok(Group { names }));
+}
