@@ -25,11 +25,13 @@ mod values;
 
 const MODULES: &str = "generate java laws reference rust_types shapes source values";
 const MESSAGES_PER_PROGRAM: usize = 50;
+/// These seeds have the rare shapes of past bugs. Choose them again after changing the generator.
+const FIXED_SEEDS: &str = "940..990";
 
 #[test]
 #[ignore = "`.ci/run model` runs it"]
 fn random_types_obey_the_laws() {
-    let seeds = env::var("SEEDS").unwrap_or_else(|_| "160..210".to_owned());
+    let seeds = env::var("SEEDS").unwrap_or_else(|_| FIXED_SEEDS.to_owned());
     let (first, end) = seeds.split_once("..").expect("SEEDS=FIRST..END");
     let seeds: Vec<u64> = (first.parse().unwrap()..end.parse().unwrap()).collect();
     let failed = seeds.chunks(MESSAGES_PER_PROGRAM).filter(|seeds| !obey_the_laws(seeds));

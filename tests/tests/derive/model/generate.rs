@@ -1,6 +1,7 @@
 //! Generates a random message from a seed, with any legal combination of types and attributes.
 //!
 //! Every decision is one draw. A mutation repeats the draws of a field, and changes one of them.
+//! A decision that does not affect the schema uses `random` directly, so that no mutation is wasted.
 
 use super::Random;
 use super::shapes::{Field, Message, Struct};
@@ -106,13 +107,15 @@ impl Generator {
         };
         let (field, draws) = generate(0, fields::next_tag(earlier));
         let tag = field.tag.map_or_else(|| 50 + u32::try_from(index).unwrap(), |(tag, _)| tag);
-        loop {
-            let (mutant, _) = generate(1 + choices.below(draws), tag);
+        let mut mutant = field.clone();
+        for _ in 0..50 {
+            (mutant, _) = generate(1 + choices.below(draws), tag);
             let is_subtle = mutant.ty.kind() == field.ty.kind() && mutant.keys == field.keys;
             if mutant.declaration("") != field.declaration("") && (is_subtle || choices.one_in(4)) {
-                return (field, mutant);
+                break;
             }
         }
+        (field, mutant)
     }
 
     /// Gives `generate` its own random numbers, so that a mutation inside it changes nothing else.

@@ -12,7 +12,7 @@ pub(super) use std::time::{Duration, SystemTime};
 
 pub(super) use indexmap::IndexMap;
 use kafka_wire::bytes::Bytes;
-use kafka_wire::{ErrorCode, KafkaMessage, KafkaString, Parsed, SecretBytes, TaggedFields};
+use kafka_wire::{AsInt, ErrorCode, KafkaMessage, KafkaString, Parsed, SecretBytes, TaggedFields};
 
 pub(super) use super::shapes::Value;
 use super::shapes::{Kind, Scalar, Type, Wire};
@@ -28,7 +28,7 @@ pub(super) fn scalars() -> Vec<Type> {
     rows! {
         Kind::Bool => bool;;
         Kind::Int(1) => i8; Color; u64, AsInt<i8>; NonZero<u32>, AsInt<i8> = Value::Int(1);;
-        Kind::Int(2) => i16; ErrorCode;;
+        Kind::Int(2) => i16; ErrorCode; Replicas = Value::Int(1);;
         Kind::Int(4) => i32; Level; Duration, Millis; NonZero<u32>, AsInt<i32> = Value::Int(1);;
         Kind::Int(8) => i64; u64, AsInt<i64>; Duration, Millis<i64>; SystemTime, EpochMillis;
             Id, Converted<i64> = Value::Int(3);;
@@ -72,6 +72,10 @@ pub(super) enum Level {
     #[kafka(fallback)]
     Other(i32),
 }
+
+/// A newtype with a placeholder.
+#[derive(Debug, Clone, PartialEq, KafkaMessage)]
+pub(super) struct Replicas(#[kafka(with = AsInt<i16>)] NonZero<u32>);
 
 /// A newtype that validates itself.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, KafkaMessage)]
@@ -143,6 +147,7 @@ scalars! {
     i8, i16, i32, u16, u32, u64, Id: Value::Int(number) => (*number).try_into().ok();
     i64: Value::Int(number) => Some(*number);
     NonZero<u32>: number @ Value::Int(_) => NonZero::new(Make::make(number)?);
+    Replicas: number @ Value::Int(_) => Make::make(number).map(Self);
     ErrorCode: number @ Value::Int(_) => Make::make(number).map(ErrorCode);
     Color: number @ Value::Int(_) => Some(match Make::make(number)? { 0 => Self::Red, 1 => Self::Green, other => Self::Other(other) });
     Level: number @ Value::Int(_) => Some(match Make::make(number)? { 2 => Self::High, other => Self::Other(other) });

@@ -43,20 +43,23 @@ impl Generator {
             is_tagged_later || field.tag.is_some() && scope.depth == 0 && self.flexible > 0;
         if last < scope.last {
             field.keys.push(format!(r#"versions = "{first}-{last}""#));
-        } else if self.one_in(4) || first > scope.first || needs_start {
+        } else if self.random.one_in(4) || first > scope.first || needs_start {
             field.keys.push(format!(r#"versions = "{first}+""#));
         }
 
         self.apart(|it| it.null_and_default(&mut field));
         let kind = field.ty.kind();
-        field.ignorable = self.one_in(2);
+        field.ignorable = self.random.one_in(2);
         field.is_never_compact =
             self.one_in(8) && field.tag.is_none() && matches!(kind, Some(Kind::Text | Kind::Bytes));
         let flags = [
             (field.ignorable, "ignorable".to_owned()),
             (field.is_never_compact, r#"flexible = "none""#.to_owned()),
-            (self.one_in(4) && kind == Some(Kind::Text), r#"entity = "topicName""#.to_owned()),
-            (self.one_in(8), format!(r#"name = "F{index}""#)),
+            (
+                self.random.one_in(4) && kind == Some(Kind::Text),
+                r#"entity = "topicName""#.to_owned(),
+            ),
+            (self.random.one_in(8), format!(r#"name = "F{index}""#)),
         ];
         field.keys.extend(flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, key)| key));
         field
@@ -64,7 +67,9 @@ impl Generator {
 
     fn null_and_default(&mut self, field: &mut Field) {
         let (first, last) = field.versions.clone().into_inner();
-        field.outer = self.pick(&[Outer::Neither, Outer::Neither, Outer::Optional, Outer::None]);
+        let usual = if field.tag.is_some() { Outer::Optional } else { Outer::Neither };
+        field.outer =
+            self.pick(&[usual, Outer::Neither, Outer::Neither, Outer::Optional, Outer::None]);
         // An adapter may reject a default only if that value stands for `None`.
         let mut defaults = defaults(&field.ty, field.outer != Outer::Neither);
 

@@ -24,9 +24,12 @@ impl Generator {
 
     /// Draws the wire type and the Rust type separately, so that a mutation can change only one.
     fn scalar(&mut self, choices: &[Type]) -> Type {
-        let wants_adapter = self.one_in(self.odds.adapter + 1);
-        let choices: Vec<_> =
-            choices.iter().filter(|ty| ty.with.is_some() || !wants_adapter).cloned().collect();
+        let wants_adapter = self.random.one_in(self.odds.adapter + 1);
+        let choices: Vec<_> = choices
+            .iter()
+            .filter(|ty| ty.with.is_some() || ty.rust == "Replicas" || !wants_adapter)
+            .cloned()
+            .collect();
         let kind = self.pick(&choices).kind();
         self.pick(&choices.into_iter().filter(|ty| ty.kind() == kind).collect::<Vec<_>>())
     }
@@ -50,7 +53,7 @@ impl Generator {
         let (declared, made) = braces(&written, keeps_unknown_tags);
 
         let versions = format!(r#"versions = "{}+""#, scope.first);
-        let keys = self.pick(&[
+        let keys = self.random.pick(&[
             "",
             "",
             "optimize_for = code_size",
@@ -141,7 +144,7 @@ impl Generator {
 
     /// Sometimes replaces the type of a field, or of its elements, with `T`.
     fn parameter(&mut self, fields: &mut [Field]) -> Option<(&'static str, String)> {
-        let (is_generic, bounds) = (!self.one_in(3), self.pick(&["", "", ": Clone"]));
+        let (is_generic, bounds) = (!self.random.one_in(3), self.random.pick(&["", "", ": Clone"]));
         // The default of a `Color` may be a variant, which `T` does not have.
         let is_plain = |ty: &Type| {
             ty.with.is_none()
@@ -163,7 +166,7 @@ impl Generator {
     fn wrapped(&mut self, mut ty: Type) -> Type {
         let inner = ty.rust.clone();
         let mut item = Item { make: "Self(make(value))".to_owned(), ..Item::default() };
-        match self.below(6 + 3 * self.odds.wrapper) {
+        match self.random.below(6 + 3 * self.odds.wrapper) {
             0 if matches!(ty.wire, Wire::Struct(_)) && ty.with.is_none() => {
                 ty.rust = format!("Box<{inner}>")
             }
