@@ -26,7 +26,7 @@ mod values;
 const MODULES: &str = "generate java laws reference rust_types shapes source values";
 const MESSAGES_PER_PROGRAM: usize = 50;
 /// These seeds have the rare shapes of past bugs. Choose them again after changing the generator.
-const FIXED_SEEDS: &str = "940..990";
+const FIXED_SEEDS: &str = "945..995";
 
 #[test]
 #[ignore = "`.ci/run model` runs it"]

@@ -169,7 +169,8 @@ pub(super) fn encode(shape: &Struct, value: &Value, at: At) -> Option<Vec<u8>> {
         if field.is_inline(at) {
             bytes.extend(encode_field(field, value, at)?);
         } else if let Some(tag) = field.tag_in(at) {
-            if !is_unset(field, value, Placeholders::Differ) {
+            // Another program may send the zero that the type rejects.
+            if !is_unset(field, value, Placeholders::Differ) || placeholder(field).is_some() {
                 tagged.push((tag, encode_field(field, value, at)?));
             }
         } else if !field.skip

@@ -64,6 +64,9 @@ impl Values {
             Wire::Scalar(scalar) => {
                 let is_odd = self.random.one_in(4);
                 let mut samples = scalar.kind.samples();
+                if self.quality == Quality::Foreign && self.random.one_in(4) {
+                    return samples.swap_remove(0);
+                }
                 samples
                     .retain(|it| scalar.kind.fits(it) || is_odd && self.quality == Quality::Lossy);
                 samples.retain(|it| accepts(ty, it) || is_odd && self.quality == Quality::Foreign);
