@@ -1,6 +1,7 @@
 //! The laws that every derived type obeys. They run in the generated program.
 
 use std::fmt::Debug;
+use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::{fs, panic, process};
 
@@ -274,12 +275,13 @@ fn every_reader_agrees(model: &Model) {
 
 fn the_evolution_check_is_sound(model: &Model) {
     let Message { root, mutant, versions, .. } = &model.message;
-    let reported = compare(&model.export(), &model.subject.mutant.into());
+    let (export, mutated) = (model.export(), OwnedMessage::from(model.subject.mutant));
     for (index, field) in mutant.fields.iter().enumerate() {
-        let is_reported = reported.iter().any(|it| {
-            it.field.to_lowercase().starts_with(&field.name)
-                && (it.is_violation(Level::Wire) || it.rule == Rule::FieldRenamed)
-        });
+        let mut schema = export.clone();
+        Arc::make_mut(&mut schema.root).fields[index] = mutated.root.fields[index].clone();
+        let is_reported = compare(&export, &schema)
+            .iter()
+            .any(|it| it.is_violation(Level::Wire) || it.rule == Rule::FieldRenamed);
         let mut next = root.clone();
         next.fields[index] = field.clone();
         // The check knows that an adapter rejects a scalar only from its placeholder.
