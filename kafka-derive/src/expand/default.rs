@@ -146,8 +146,9 @@ fn checked_once(check: &TokenStream) -> TokenStream {
 /// Generates the builder call that gives the schema the adapter's placeholder.
 pub(super) fn placeholder(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     let conversion = conversion(planned).filter(|_| planned.has_placeholder())?;
+    let layout = planned.item("LAYOUT");
     Some(
-        quote!(.placeholder(|__version, __flexible| #conversion.encoded_placeholder(__version, __flexible))),
+        quote!(.placeholder(|__version, __flexible| #conversion.encoded_placeholder(#layout, __version, __flexible))),
     )
 }
 

@@ -74,7 +74,7 @@ impl FromStr for Retention {
     }
 }
 
-#[derive(Debug, PartialEq, KafkaMessage)]
+#[derive(Debug, Clone, PartialEq, KafkaMessage)]
 pub(crate) struct Host(#[kafka(with = AsString)] pub(crate) IpAddr);
 
 #[derive(KafkaMessage)]
@@ -449,6 +449,15 @@ fn generated_placeholder_is_not_exported_and_not_echoed() {
 fn optional_newtype_exports_no_placeholder() {
     stored!(Optional { #[kafka(tagged = 0, optional)] host: Option<Host> });
     assert_eq!(exported(Optional::SCHEMA).root.fields[0].default, DefaultValue::Unset);
+}
+
+#[test]
+fn placeholder_behind_a_second_adapter_is_exported() {
+    stored!(Twice {
+        #[kafka(with = Converted<Host>)]
+        host: Host
+    });
+    assert_eq!(exported(Twice::SCHEMA).root.fields[0].default, DefaultValue::Text("0.0.0.0"));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use core::sync::atomic::AtomicUsize;
 use super::Conversion;
 use super::steps::{Step, With};
 use crate::codec::unusable_default::UNUSABLE;
-use crate::codec::{Reader, Writer, verdict, wire_default};
+use crate::codec::{Reader, WireLayout, Writer, verdict, wire_default};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::schema::FieldType;
 
@@ -34,11 +34,16 @@ impl<W, T> Conversion<W, With<W, T>> {
             })
     }
 
-    /// Encodes the placeholder, if the adapter rejects the default.
+    /// Encodes the adapter's placeholder if it rejects the default, or else that of the `wire` type.
     #[must_use]
-    pub fn encoded_placeholder(self, version: i16, flexible: bool) -> Option<Vec<u8>> {
+    pub fn encoded_placeholder(
+        self,
+        wire: WireLayout,
+        version: i16,
+        flexible: bool,
+    ) -> Option<Vec<u8>> {
         if self.accepts_default() {
-            return None;
+            return wire.declared.placeholder.0?(version, flexible);
         }
         let With { adapter, encode, .. } = self.step;
         let placeholder = (adapter.to_wire)(&(adapter.placeholder)()).ok()?;
