@@ -82,13 +82,15 @@ impl Adjuster {
         value: &mut StructValue,
         visit: &mut dyn FnMut(&'static FieldSchema, &mut Value),
     ) {
-        for (field, place) in value.fields_mut() {
+        let indexes = 0..value.schema().fields.len();
+        let kept: Vec<bool> = indexes.map(|index| value.keeps_tag(index, self.version)).collect();
+        for ((field, place), keeps_tag) in value.fields_mut().zip(kept) {
             if !field.versions.contains(self.version) {
                 continue;
             }
             // A default struct may stand for an absent tag or for a placeholder, as a whole.
             let is_whole = place.is_default_of(field)
-                && (field.optional && field.is_tagged(self.version)
+                && (field.optional && field.is_tagged(self.version) && !keeps_tag
                     || field.encoded_placeholder(self.version, true).is_some());
             let inside = match &mut *place {
                 _ if is_whole => &mut [],
