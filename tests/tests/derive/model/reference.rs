@@ -296,7 +296,10 @@ fn decode_field(field: &Field, bytes: &mut &[u8], at: At) -> Option<Value> {
         Value::None if field.null != Null::AsEmpty && !field.is_nullable(at) => return None,
         wire => wire,
     };
+    // A newtype rejects a zero that no attribute has declared as the default.
+    let has_default = field.keys.iter().any(|key| key.starts_with("default"));
     match (field.outer, accepts(&field.ty, &wire)) {
+        (Outer::Optional, false) if field.ty.is_newtype && !has_default && at.validates => None,
         (Outer::None, _) | (Outer::Optional, false)
             if is_default(field, &wire, Placeholders::Pass) =>
         {

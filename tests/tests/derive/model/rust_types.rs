@@ -50,6 +50,7 @@ fn row<T: Make>(kind: Kind, rust: &str, with: &[&str], placeholder: &[Value]) ->
     Type {
         with: with.first().map(|with| (*with).to_owned()),
         declared: (rust == "Name").then(|| Value::Text("7".to_owned())),
+        is_newtype: rust == "Replicas",
         is_key: keys.contains(&rust),
         ..Type::new(rust.replace("'static", "'a"), Wire::Scalar(scalar), 0)
     }

@@ -49,6 +49,8 @@ pub(super) struct Type {
     pub(super) wire: Wire,
     /// The `default` of a newtype.
     pub(super) declared: Option<Value>,
+    /// Whether a newtype has the adapter, and not the field.
+    pub(super) is_newtype: bool,
     /// Whether the type implements `Ord` and `Hash`.
     pub(super) is_key: bool,
     /// The first version in which a field can have this type.
@@ -151,7 +153,7 @@ impl Value {
 
 impl Type {
     pub(super) fn new(rust: String, wire: Wire, first: i16) -> Self {
-        Self { rust, with: None, wire, declared: None, is_key: false, first }
+        Self { rust, with: None, wire, declared: None, is_newtype: false, is_key: false, first }
     }
 
     pub(super) fn kind(&self) -> Option<Kind> {

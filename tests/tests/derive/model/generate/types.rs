@@ -183,7 +183,7 @@ impl Generator {
                     true => "Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, KafkaMessage",
                     false => DERIVES,
                 };
-                ty.rust = self.items.add(item);
+                (ty.rust, ty.is_newtype) = (self.items.add(item), true);
             }
             3 if ty.with.is_none() => {
                 item.derives = "Debug, Clone, Default, PartialEq";
