@@ -83,7 +83,7 @@ impl Subject {
             decode: [decode::<M>, decode::<Walked>],
             assert_round_trips: |values| {
                 assert_round_trip::<M>();
-                assert_round_trip_keeps(values.iter().map(|value| make::<M>(value)));
+                assert_round_trip_keeps(values.iter().map(|it| make(it)).chain([M::default()]));
             },
         }
     }
