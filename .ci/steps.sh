@@ -19,8 +19,8 @@ run_steps() {
         shift
     elif [[ ${1-} == --soak ]]; then
         [[ ${2-} =~ ^[1-9][0-9]*$ ]] || { echo '--soak takes a number of minutes, such as 30' >&2; exit 2; }
-        # Each lane has three campaigns.
-        export STEPS_SOAK_SECONDS=$(($2 * 60 / 3))
+        # Each lane has four campaigns.
+        export STEPS_SOAK_SECONDS=$(($2 * 60 / 4))
         shift 2
     fi
     STEPS_WANTED=$*
