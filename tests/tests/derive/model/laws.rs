@@ -223,7 +223,10 @@ fn the_export_loads(model: &Model) {
     fs::create_dir_all(&directory).unwrap();
     for generates_ids in [false, true] {
         GENERATES_IDS.store(generates_ids, Relaxed);
-        assert_eq!(compare(&model.export(), &schema.into()), []);
+        // The export numbers structs that have the same name.
+        let mut differences = compare(&model.export(), &schema.into());
+        differences.retain(|it| it.rule != Rule::StructRenamed);
+        assert_eq!(differences, []);
         fs::write(format!("{directory}/{}.json", schema.name()), schema_json(schema)).unwrap();
         assert_eq!(check_committed(&directory, &[schema], Level::Source), Ok(()));
     }
