@@ -63,10 +63,12 @@ pub(super) struct Subject {
     pub(super) schema: &'static MessageSchema,
     mutant: &'static MessageSchema,
     /// The message with straight-line code, and then as the only field of a message without it.
-    encode: [fn(&Value, i16) -> Option<Vec<u8>>; 2],
+    encode: [Encode; 2],
     decode: [Decode; 2],
     assert_round_trips: fn(&[&Value]),
 }
+
+type Encode = fn(&Value, i16) -> Option<Vec<u8>>;
 
 /// Fails unless the bytes decode to the given value, or are rejected if there is none.
 type Decode = fn(&'static [u8], i16, Option<&Value>) -> Option<DecodeError>;

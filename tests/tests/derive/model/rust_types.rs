@@ -156,7 +156,8 @@ scalars! {
     f64: Value::Float(number) => Some(*number);
     uuid::Uuid: Value::Bytes(bytes) => Self::from_slice(bytes).ok();
     String, KafkaString, Arc<str>: Value::Text(text) => Some(text.as_str().into());
-    &str, Cow<'_, str>: Value::Text(text) => Some(From::from(&*text.clone().leak()));
+    &str: Value::Text(text) => Some(text.clone().leak());
+    Cow<'_, str>: Value::Text(text) => Some(text.clone().into());
     Name, IpAddr, SocketAddr, serde_json::Value: Value::Text(text) => text.parse().ok();
     Vec<u8>: Value::Bytes(bytes) => Some(bytes.clone());
     SecretBytes: Value::Bytes(bytes) => Some(Bytes::from(bytes.clone()).into());
