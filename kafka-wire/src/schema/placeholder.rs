@@ -8,7 +8,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::{fmt, ptr};
 
-use super::{DefaultValue, FieldSchema, FieldType, Marks};
+#[cfg(any(feature = "gateway", feature = "inspect", feature = "schemas"))]
+use super::{DefaultValue, Marks};
+use super::{FieldSchema, FieldType};
 use crate::version::ApiVersion;
 
 /// Encodes the placeholder in a version, which may be flexible. Returns `None` if the adapter
