@@ -12,14 +12,31 @@ struct Node<'t> {
     children: Vec<Self>,
 }
 
-/// Describes the first difference, as in ``.time changes from `1s` to `0ns` ``. If it `allows_none`,
-/// `None` matches any `Some`.
-pub(super) fn change(before: &dyn Debug, after: &dyn Debug, allows_none: bool) -> Option<String> {
+/// Whether a line may change from the first text to the second, along with its child lines.
+type IsAllowed<'a> = &'a dyn Fn(&str, &str) -> bool;
+
+/// Describes the first difference that is not allowed, as in ``.time changes from `1s` to `0ns` ``.
+pub(super) fn change(
+    before: &dyn Debug,
+    after: &dyn Debug,
+    is_allowed: IsAllowed<'_>,
+) -> Option<String> {
     let texts = [before, after].map(|value| format!("{value:#?}"));
     let [before, after] = texts
         .each_ref()
         .map(|text| Node { line: "", children: nodes(&text.lines().collect::<Vec<_>>()) });
-    change_in(&before, &after, allows_none)
+    change_in(&before, &after, is_allowed)
+}
+
+/// Whether the lines show the same place as `None` and as `Some`.
+pub(super) fn are_none_and_some(none: &str, some: &str) -> bool {
+    none.strip_suffix("None").is_some_and(|place| some.strip_suffix("Some(") == Some(place))
+}
+
+/// The name of the field on this line.
+pub(super) fn field_name(line: &str) -> Option<&str> {
+    let (name, _) = line.split_once(": ").filter(|_| line.starts_with(char::is_lowercase))?;
+    Some(name.trim_start_matches("r#"))
 }
 
 fn nodes<'t>(mut lines: &[&'t str]) -> Vec<Node<'t>> {
@@ -37,12 +54,10 @@ fn nodes<'t>(mut lines: &[&'t str]) -> Vec<Node<'t>> {
     nodes_here
 }
 
-fn change_in(before: &Node<'_>, after: &Node<'_>, allows_none: bool) -> Option<String> {
-    let (old, new) = (before.children.len(), after.children.len());
-    let is_none_of = |none: &Node<'_>, some: &Node<'_>| {
-        none.line.strip_suffix("None").is_some_and(|it| some.line.strip_suffix("Some(") == Some(it))
-    };
-    let change = if allows_none && (is_none_of(before, after) || is_none_of(after, before)) {
+fn change_in(before: &Node<'_>, after: &Node<'_>, is_allowed: IsAllowed<'_>) -> Option<String> {
+    let old = before.children.len();
+    let new = after.children.len();
+    let change = if is_allowed(before.line, after.line) {
         return None;
     } else if before.line != after.line {
         format!(" changes from `{}` to `{}`", before.line, after.line)
@@ -52,11 +67,10 @@ fn change_in(before: &Node<'_>, after: &Node<'_>, allows_none: bool) -> Option<S
         // A set or map is in braces, and may have another order.
         let has_moved = |child| {
             before.line.ends_with('{')
-                && after.children.iter().any(|it| change_in(child, it, allows_none).is_none())
+                && after.children.iter().any(|it| change_in(child, it, is_allowed).is_none())
         };
         let mut pairs = before.children.iter().zip(&after.children);
-        pairs.find_map(|(old, new)| change_in(old, new, allows_none).filter(|_| !has_moved(old)))?
+        pairs.find_map(|(old, new)| change_in(old, new, is_allowed).filter(|_| !has_moved(old)))?
     };
-    let name = before.line.split_once(": ").filter(|_| before.line.starts_with(char::is_lowercase));
-    Some(name.map(|(name, _)| format!(".{name}")).unwrap_or_default() + &change)
+    Some(field_name(before.line).map_or_default(|name| format!(".{name}")) + &change)
 }

@@ -108,30 +108,55 @@ pub fn assert_round_trip_of<M: KafkaMessage + Codec<'static>>(values: impl IntoI
 pub fn assert_round_trip_keeps<M: KafkaMessage + Codec<'static> + PartialEq + Debug>(
     values: impl IntoIterator<Item = M>,
 ) {
-    assert_each(values, |before, after, version| {
-        let has_field = |test: &dyn Fn(&FieldSchema, VersionRange) -> bool| {
-            any_field(&M::SCHEMA.root, M::SCHEMA.versions, test)
-        };
-        // A dropped value shows in a version that has its field, unless that version is an error.
-        let may_differ_in =
-            |other| before.to_bytes(other).ok().is_none_or(|it| after.to_bytes(other) != Ok(it));
-        let is_dropped = |field: &FieldSchema, versions: VersionRange| {
-            field.ignorable
-                && !versions.contains(version)
-                && (versions.is_empty() || versions.iter().any(may_differ_in))
-        };
-        if before == after || has_field(&is_dropped) {
-            return Ok(());
-        }
+    assert_each(values, compare_values);
+}
 
-        let allows_none = has_field(&|field, _| field.optional && !field.is_tagged(version));
-        match printed::change(before, after, allows_none) {
-            Some(change) => Err(format!("{}{change}", M::SCHEMA.name())),
-            // A value with NaN does not equal itself.
-            None if allows_none || before.ne(before) => Ok(()),
-            None => Err("the decoded value differs from the original, but their `Debug` output is identical".into()),
+/// Compares a value with the result of its round trip in `version`.
+fn compare_values<M: KafkaMessage + Codec<'static> + PartialEq + Debug>(
+    before: &M,
+    after: &M,
+    version: ApiVersion,
+) -> Result<(), String> {
+    let has_field = |test: &dyn Fn(&FieldSchema, VersionRange) -> bool| {
+        any_field(&M::SCHEMA.root, M::SCHEMA.versions, test)
+    };
+    // A dropped value shows in a version that has its field, unless that version is an error.
+    let may_differ_in =
+        |other| before.to_bytes(other).ok().is_none_or(|it| after.to_bytes(other) != Ok(it));
+    let is_dropped = |field: &FieldSchema, versions: VersionRange| {
+        field.ignorable && !versions.contains(version) && versions.iter().any(may_differ_in)
+    };
+    if before == after || has_field(&is_dropped) {
+        return Ok(());
+    }
+
+    let may_gain_default = has_field(&|field, _| field.optional && field.is_positional(version));
+    // `Some(default)` is not sent if its version lacks the field, or if its struct's tag is omitted.
+    let may_lose_default = has_field(&|field, versions| match field.ty.nested() {
+        _ if field.optional && !versions.contains(version) => true,
+        Some(nested) if field.is_tagged(version) => {
+            any_field(nested, versions, &|field, _| field.optional)
         }
+        _ => false,
     });
+    let is_allowed = |old: &str, new: &str| {
+        let name = printed::field_name(old);
+        may_gain_default && printed::are_none_and_some(old, new)
+            || may_lose_default && printed::are_none_and_some(new, old)
+            // A shared struct can have a field that no version of this message sends.
+            || has_field(&|field, versions| versions.is_empty() && name == Some(field.name))
+    };
+    if let Some(change) = printed::change(before, after, &is_allowed) {
+        return Err(format!("{}{change}", M::SCHEMA.name()));
+    }
+    // A value with NaN does not equal itself.
+    match printed::change(before, after, &|_, _| false).is_some() || before.ne(before) {
+        true => Ok(()),
+        false => Err(
+            "the decoded value differs from the original, but their `Debug` output is identical"
+                .into(),
+        ),
+    }
 }
 
 /// Whether a field at any depth passes `test`, which also gets the versions in which it occurs.

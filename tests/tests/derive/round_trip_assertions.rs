@@ -4,8 +4,8 @@ use std::collections::HashMap;
 
 use kafka_wire::values::{assert_round_trip, assert_round_trip_keeps, assert_round_trip_of};
 use kafka_wire::{
-    AsBytes, AsMap, Codec, DecodeError, DecodeErrorKind, DefaultValue, EncodeError, FieldType,
-    KafkaMessage, Reader, Writer,
+    Adapter, AsBytes, AsMap, Codec, DecodeError, DecodeErrorKind, DefaultValue, EncodeError,
+    FieldType, KafkaMessage, Reader, Writer,
 };
 
 /// A codec that refuses negative numbers if it is `STRICT`, and otherwise reads them as 0.
@@ -31,7 +31,7 @@ impl<'de, const STRICT: bool> Codec<'de> for Count<STRICT> {
     }
 }
 
-#[derive(KafkaMessage)]
+#[derive(Debug, PartialEq, KafkaMessage)]
 #[kafka(data, versions = "0-1", flexible = "1+", optimize_for = code_size)]
 struct Holder<T> {
     #[kafka(versions = "1+")]
@@ -174,4 +174,75 @@ fn assertions_accept_another_order_a_dropped_field_and_an_added_tag() {
 #[should_panic(expected = "in version 1: Files.timeout changes from `30s` to `0ns`")]
 fn allowed_changes_do_not_hide_a_loss() {
     assert_round_trip_keeps([files(30)]);
+}
+
+#[test]
+fn assertion_accepts_a_present_optional_struct_that_encodes_as_its_default() {
+    #[derive(KafkaMessage)]
+    struct Digest {
+        #[kafka(versions = "1+", with = AsBytes)]
+        hash: [u8; 2],
+    }
+    #[derive(KafkaMessage)]
+    struct Upload {
+        #[kafka(tagged = 0, none = empty)]
+        digest: Option<Digest>,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "0+")]
+    struct Job {
+        #[kafka(tagged = 0, optional)]
+        upload: Option<Upload>,
+    }
+
+    assert_round_trip::<Job>();
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+struct Shared {
+    #[kafka(optional, default = -1)]
+    size: Option<i8>,
+    #[kafka(versions = "2+", ignorable)]
+    never_sent: i8,
+    #[kafka(with = Forgets)]
+    owner: Owner,
+}
+
+#[derive(Debug, PartialEq)]
+struct Owner(Option<i8>);
+
+struct Forgets;
+
+impl Adapter<Owner> for Forgets {
+    type Wire = i8;
+
+    fn to_wire(_: &Owner) -> Result<i8, &'static str> {
+        Ok(0)
+    }
+    fn from_wire(_: i8) -> Result<Owner, &'static str> {
+        Ok(Owner(None))
+    }
+    fn placeholder() -> Owner {
+        Owner(None)
+    }
+}
+
+#[test]
+fn assertion_accepts_a_field_that_is_never_sent_and_a_default_in_an_omitted_tag() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Tagged {
+        #[kafka(tagged = 0)]
+        value: Shared,
+    }
+
+    let shared = |size, never_sent| Shared { size, never_sent, owner: Owner(None) };
+    assert_round_trip_keeps([shared(None, 7), shared(Some(-1), 0)].map(|value| Tagged { value }));
+}
+
+#[test]
+#[should_panic(expected = "in version 1: Holder.value.owner changes from `Some(` to `None`")]
+fn optional_and_unsent_fields_do_not_hide_a_loss_in_another_field() {
+    let value = Shared { size: None, never_sent: 7, owner: Owner(Some(3)) };
+    assert_round_trip_keeps([Holder { value }]);
 }
