@@ -1,11 +1,11 @@
 //! Reads an enum with data: a tag section with at most one field.
 
 use super::{FieldReader, NO_FIELD, Null};
+use crate::codec::Codec;
 #[cfg(feature = "inspect")]
-use crate::codec::Known;
-use crate::codec::{Codec, Reader};
+use crate::codec::Reader;
 use crate::error::{DecodeError, Rejection};
-use crate::schema::{FieldSchema, FieldType, Marks, StructSchema};
+use crate::schema::{FieldType, Marks, StructSchema};
 use crate::tagged::TaggedFields;
 
 #[doc(hidden)]
@@ -23,7 +23,11 @@ impl StructSchema {
         let mut known = None;
         fields.inlined_section(self, Some(&mut unknown), |index, fields| {
             let Some(variant) = self.fields.get(usize::from(index)) else { return };
-            match (is_present(variant, &mut fields.reader), known.zip(variant.tag)) {
+            let is_present = match variant.ty {
+                FieldType::Struct(_) => fields.reader.is_present(Null::Tagged),
+                _ => bool::decode(&mut fields.reader),
+            };
+            match (is_present, known.zip(variant.tag)) {
                 (Err(error), _) => fields.fail(error, index),
                 // A writer may send a tagged field that has its default.
                 (Ok(false), _) => {}
@@ -47,43 +51,15 @@ impl StructSchema {
         fields.fail(error, NO_FIELD);
         None
     }
-}
 
-#[cfg(feature = "inspect")]
-impl StructSchema {
-    /// Rejects the variants that [`read_variant`](Self::read_variant) rejects. `reader` is at the
-    /// tag section of this enum, which must be well-formed.
-    pub(crate) fn check_variant(&'static self, mut reader: Reader<'_>) -> Result<(), DecodeError> {
-        if !reader.is_flexible() {
-            return Ok(());
+    /// Checks the variant of this enum without decoding its fields. `reader` is at the tag section.
+    #[cfg(feature = "inspect")]
+    pub(crate) fn check_variant(&'static self, reader: Reader<'_>) -> Result<(), DecodeError> {
+        let mut fields = FieldReader::new(reader);
+        if fields.has_tagged_fields() {
+            self.read_variant(&mut fields, &mut |_, fields| fields.reader.set_rest(&[]));
         }
-        let offset = reader.offset();
-        let mut tags = reader.tags()?;
-        let (mut first, mut is_known) = (None, true);
-        while let Some(tag) = reader.next_tag(&mut tags, self)? {
-            match tag.known {
-                Known::Field(_, variant) if !is_present(variant, &mut reader.part(tag.value))? => {
-                    continue;
-                }
-                known => is_known = matches!(known, Known::Field(..)),
-            }
-            if let Some(first) = first.replace(tag.tag) {
-                return Err(several((first, tag.tag), offset));
-            }
-        }
-        match first.filter(|_| !is_known && !self.marks.has(Marks::FALLBACK)) {
-            Some(tag) => Err(unknown_variant(tag, offset)),
-            None => Ok(()),
-        }
-    }
-}
-
-/// Reads whether a variant's tag holds that variant, and not `false` or null.
-#[inline]
-fn is_present(variant: &FieldSchema, reader: &mut Reader<'_>) -> Result<bool, DecodeError> {
-    match variant.ty {
-        FieldType::Struct(_) => reader.is_present(Null::Tagged),
-        _ => bool::decode(reader),
+        fields.finish(self).map(drop)
     }
 }
 
