@@ -78,7 +78,8 @@ pub trait Adapter<T> {
 
     /// Returns the value of an absent field that has no `default`, if [`from_wire`](Self::from_wire)
     /// rejects zero or empty. A version without the field drops this value, a server sends it in
-    /// error responses, and the exported schema states it. It never omits a tag, not even that of its struct.
+    /// error responses, and the exported schema states it. A tagged field or struct that holds this
+    /// value is always sent.
     fn placeholder() -> T;
 
     /// The bytes that [`from_wire`](Self::from_wire) allocates for `wire`. Decoding charges them

@@ -12,12 +12,10 @@
 //! | bytes, as text | [`View`] | [`encode_str`] |
 //! | bytes, as a `serde_json::Value` | [`decode`] | [`encode`] |
 //! | a [`StructValue`], as a `serde_json::Value` | [`write()`] | [`read`] |
-
 //!
 //! The text functions are several times faster, because they build no `Value`.
 //!
 //! **None of them hides secrets.** For a log, use `explain::Secrets::json`.
-
 //!
 //! | type | JSON |
 //! |---|---|

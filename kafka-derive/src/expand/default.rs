@@ -272,7 +272,9 @@ pub(super) fn test_if_absent(planned: &FieldPlan<'_>) -> TokenStream {
     let Some(conversion) = conversion(planned).filter(|_| planned.has_placeholder()) else {
         return is_default;
     };
-    let (place, absent, ty) = (&planned.place, value(planned), planned.item("TYPE"));
+    let place = &planned.place;
+    let absent = value(planned);
+    let ty = planned.item("TYPE");
     quote!((#is_default || #conversion.encodes_like(&#place, #absent, #ty)))
 }
 
@@ -291,7 +293,8 @@ fn test_on_the_wire(planned: &FieldPlan<'_>, test: WireTest) -> TokenStream {
 
 /// Same as [`wire_test`], but the placeholders in the wire type's own default pass too.
 fn absent_wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
-    let (field, is_default) = (planned.field, wire_test(planned, place));
+    let field = planned.field;
+    let is_default = wire_test(planned, place);
     let is_custom = matches!(classify(&field.inner), Kind::Other | Kind::Box(_));
     if !is_custom || !planned.may_be_custom() || planned.has_default_value() || is_null(planned) {
         return is_default;
@@ -302,7 +305,8 @@ fn absent_wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream
         true => quote!(|__value, __writer| #encode_nullable(__value.as_ref(), __writer)),
         false => encode,
     };
-    let (default, has_none) = (wire_value(planned), field.absence.is_some());
+    let default = wire_value(planned);
+    let has_none = field.absence.is_some();
     quote!((#is_default || #layout.is_placeholder(&#place, || #default, #has_none, #ty, #encode)))
 }
 

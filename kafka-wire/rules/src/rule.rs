@@ -128,11 +128,10 @@ pub const fn never_null(ty: Primitive) -> Text {
 }
 
 macro_rules! rules {
-    ($($check:ident: $mistake:literal ,)+) => {
+    ($($check:ident: $mistake:literal,)+) => {
         &[$($crate::rule::Rule {
             name: stringify!($check),
             mistake: $mistake,
-
             check: $check,
         }),+]
     };

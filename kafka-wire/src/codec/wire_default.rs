@@ -79,7 +79,7 @@ pub(super) fn have_same_bytes<W>(
 
 impl WireLayout {
     /// Whether `value`, of the type `ty`, has the bytes of a default that contains a placeholder. If
-    /// the field `has_none`, that takes the place of a rejected default, so only a struct's count.
+    /// the field `has_none`, `None` replaces a rejected default, so only placeholders in a struct count.
     #[inline(always)]
     pub fn is_placeholder<T>(
         self,

@@ -87,7 +87,7 @@ fn read_value(
             if let Value::Struct(default) = place {
                 return read_struct(reader, default);
             }
-            // An enum's variants are not part of its own cost.
+            // The memory reserved for an enum excludes the fields of its variants.
             if null == Null::Tagged {
                 reader.reserve(cost::struct_value(schema))?;
             }

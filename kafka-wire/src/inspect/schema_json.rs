@@ -23,8 +23,8 @@ const COLUMNS: usize = 100;
 /// lists the variants of an integer enum, ends with "Holds a secret." for `SecretBytes`, and says
 /// "An absent tag differs from the default." for a tagged `optional` field, or "Has no duplicates."
 /// for a set or map. An adapter's placeholder becomes the `default`, or is listed in `about` if no
-/// `default` can state it. An entity type that
-/// Kafka does not define is also in `about`, as in "Entity type: nodeHost."
+/// `default` can state it. An entity type that Kafka does not define is also in `about`, as in
+/// "Entity type: nodeHost."
 ///
 /// Importing the exported schema produces the same Rust code as importing the original schema. The
 /// export loses three details that Kafka's files can express:

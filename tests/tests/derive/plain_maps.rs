@@ -87,12 +87,19 @@ fn keys_can_borrow_and_values_can_be_generic() {
         #[kafka(with = AsMap)]
         entries: BTreeMap<String, V>,
     }
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Both<'a, V: Clone> {
+        #[kafka(with = AsMap)]
+        entries: BTreeMap<&'a str, V>,
+    }
 
     let borrowing = Borrowing { entries: [("a", 1), ("b", 2)].into() };
     let bytes = borrowing.to_bytes(0).unwrap();
     assert_eq!(bytes, b"\0\0\0\x02\0\x01a\x01\0\x01b\x02"[..]);
     assert_eq!(Borrowing::from_slice(&bytes, 0), Ok(borrowing));
     assert_eq!(Generic::<i8>::from_slice(&bytes, 0).unwrap().to_bytes(0).unwrap(), bytes);
+    assert_eq!(Both::<i8>::from_slice(&bytes, 0).unwrap().to_bytes(0).unwrap(), bytes);
     assert!(Borrowing::from_slice(b"\0\0\0\x02\0\x01a\x01\0\x01a\x02", 0).is_err());
 }
 

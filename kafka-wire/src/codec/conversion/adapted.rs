@@ -34,7 +34,7 @@ impl<W, T> Conversion<W, With<W, T>> {
             })
     }
 
-    /// Encodes the adapter's placeholder if it rejects the default, or else that of the `wire` type.
+    /// Encodes the adapter's placeholder if it rejects the default, or else the `wire` type's placeholder.
     #[must_use]
     pub fn encoded_placeholder(
         self,

@@ -77,7 +77,7 @@ impl Field {
     }
 }
 
-/// The braces of a struct or variant with these fields, and those of an expression that makes it.
+/// The braced field lists that declare and that construct a struct or variant with these fields.
 pub(super) fn braces(fields: &[Field], keeps_unknown_tags: bool) -> (String, String) {
     let (mut declared, mut made) = (String::new(), String::new());
     for (index, field) in fields.iter().enumerate() {
