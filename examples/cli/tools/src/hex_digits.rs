@@ -30,5 +30,12 @@ pub(crate) fn push_number(out: &mut String, number: usize, width: u32) {
 
 /// Parses hex digits, ignoring whitespace.
 pub(crate) fn decode(text: &str) -> Result<Vec<u8>, hex::FromHexError> {
-    hex::decode(text).or_else(|_| hex::decode(text.split_whitespace().collect::<String>()))
+    let decode = |digits: &str| match digits.as_bytes() {
+        // `hex::decode` would skip this prefix, and count the position of an error after it.
+        &[b'0', x @ (b'x' | b'X'), ..] => {
+            Err(hex::FromHexError::InvalidHexCharacter { c: x.into(), index: 1 })
+        }
+        digits => hex::decode(digits),
+    };
+    decode(text).or_else(|_| decode(&text.split_whitespace().collect::<String>()))
 }

@@ -168,6 +168,12 @@ fn invalid_lines_get_a_specific_error_message() {
         r#"{"message":"ApiVersionsRequest","version":0,"hex":"0"}"#,
         "hex: odd number of digits",
     );
+    for hex in ["0x00", "0x00 0x01", "0 x"] {
+        assert_fails(
+            &format!(r#"{{"message":"ApiVersionsRequest","version":0,"hex":"{hex}"}}"#),
+            "hex: invalid character 'x' at position 1",
+        );
+    }
     assert_fails(
         r#"{"message":"ApiVersionsRequest","version":0,"hex":"00"}"#,
         "ApiVersionsRequest: 1 trailing byte (offset 0, version 0)",
