@@ -45,7 +45,7 @@ fn count_secrets(schema: &StructSchema, version: Option<ApiVersion>) -> usize {
 /// and sensitive config values. A config entry is a struct with the strings `value` and `name` or
 /// `key`. It is sensitive if it is marked as sensitive, has the password type, or has a name that is
 /// [unknown or a password](crate::explain::is_secret_config). Undecodable bytes count as secret if their
-/// message [can contain secrets](carries_secrets).
+/// message [can contain secrets](carries_secrets), or has an unknown variant.
 ///
 /// ```
 /// use kafka_wire::explain::Secrets;

@@ -5,6 +5,7 @@ use core::ops::Range;
 
 use super::{carries_secrets, count_secrets, value_range};
 use crate::api_key::ApiKey;
+use crate::error::DecodeErrorKind;
 use crate::explain::catalogue::Catalogue;
 use crate::explain::embedded::Embedded;
 use crate::inspect::{Content, Node, Role, Tree};
@@ -51,7 +52,7 @@ impl Search {
         let is_api = self.catalogue.is_added(schema) && !schema.kind.is_record();
         let key = schema.api_key.filter(|_| is_api);
         let kafka = key.and_then(|key| Catalogue::KAFKA.of_api(schema.kind, ApiKey(key)));
-        let is_opaque = loses_secrets(kafka, schema, tree.version());
+        let is_opaque = loses_secrets(kafka, schema, tree.version()) || has_unknown_variant(tree);
         if !carries_secrets(schema) && !is_opaque {
             return self.records(tree, start, log);
         }
@@ -257,6 +258,12 @@ fn loses_secrets(
         !carries_secrets(added)
             || count_secrets(&added.root, version) < count_secrets(&kafka.root, version)
     })
+}
+
+/// Whether an enum rejected a variant, which may be from a later release and hold a secret. A tree
+/// runs no adapters, so it has no other conversion errors.
+fn has_unknown_variant(tree: &Tree<'_>) -> bool {
+    tree.error().is_some_and(|error| matches!(error.kind(), DecodeErrorKind::Conversion(_)))
 }
 
 /// Whether an added record type of `log` can contain secrets.

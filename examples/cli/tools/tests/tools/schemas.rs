@@ -257,6 +257,30 @@ fn a_replacement_with_other_field_names_reveals_no_secret() {
 }
 
 #[test]
+fn a_record_with_an_unknown_variant_reveals_no_secret() {
+    #[derive(KafkaMessage)]
+    enum Access {
+        #[kafka(default)]
+        Open,
+        #[kafka(tagged = 0)]
+        Closed,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(metadata, api_key = 9, versions = "0", flexible = "0+")]
+    struct DoorRecord {
+        access: Access,
+    }
+
+    // The record's prefix, and one tagged field: tag 1, with seven bytes.
+    let record = [&[1, 9, 0, 1, 1, 7], SECRET.as_bytes(), &[0]].concat();
+    let flag = export("unknown_variant", &[DoorRecord::SCHEMA]);
+    let file = partition_dir("schemas_unknown_variant", "doors-0").join("0.log");
+    fs::write(&file, batch(0, &[record])).unwrap();
+    assert_no_secret(&dump_log(&[&flag], &[&file]).1);
+    assert!(dump_log(&[&flag, "--show-secrets"], &[&file]).1.contains(SECRET));
+}
+
+#[test]
 fn a_record_of_the_metadata_log_reveals_no_secret_in_another_topic() {
     let flag = export("other_topic/metadata", &[ShelfRecord::SCHEMA]);
     let mut record = Vec::new();

@@ -90,8 +90,8 @@ fn a_replacement_that_renames_one_of_two_secrets_reveals_neither() {
     }
 
     let flag = export("one_of_two", &[SetPasswordRequest::SCHEMA]);
-    let (salt, hash) = (secret().expose().to_vec(), secret().expose().to_vec());
-    let body = SetPasswordRequest { salt, hash }.to_bytes(0).unwrap();
+    let salt = secret().expose().to_vec();
+    let body = SetPasswordRequest { hash: salt.clone(), salt }.to_bytes(0).unwrap();
     let run = explain(&[&flag, "-m", "SetPasswordRequest", "--form", "body", "--json"], &body);
     assert!(run.out.contains("Hash"), "{run:?}");
     assert_no_secret(&run.out);
