@@ -92,7 +92,8 @@ use encode::Schemas;
 ///
 /// If these rules leave no place for the code, the methods return an error, because the response
 /// would look like a success. Add `#[kafka(name = "ErrorCode")]` to the field for the code. They
-/// also fail if an identifier is ambiguous. Give it the same name in both messages.
+/// also fail if an identifier is ambiguous, or if only a field such as `Node` could echo a `Name`. Give
+/// the identifier the same name in both messages, or give a result a `default`.
 ///
 /// An empty request array gets an empty response array. A null one leaves no place for the code,
 /// except that it counts as empty with `nullable = empty`.

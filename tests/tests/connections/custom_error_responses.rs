@@ -421,6 +421,22 @@ fn partition_is_echoed_only_into_a_field_that_can_identify_it() {
 }
 
 #[test]
+fn elements_with_only_a_result_get_the_error_by_position() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Place {
+        partition: i32,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Found {
+        error_code: ErrorCode,
+        leader_id: i32,
+    }
+    declare!(900, "0", "none", { places: Vec<Place> } => { places: Vec<Found> });
+    let reply = refuse(Ask { places: vec![Place { partition: 5 }] });
+    assert_eq!(reply, Ok(Reply { places: vec![Found { error_code: DENIED, leader_id: 0 }] }));
+}
+
+#[test]
 fn identifier_is_echoed_into_a_field_whose_name_only_resembles_a_result() {
     #[derive(KafkaMessage)]
     #[kafka(request, api_key = 900, versions = "0-3", flexible = "none", response = DropResponse)]

@@ -17,7 +17,7 @@ pub(super) struct Echo {
 }
 
 /// Pairs fields by name, and then the remaining identifiers by type. Returns `None` if an identifier
-/// has several possible counterparts, or if only an unrelated field could identify the element.
+/// has several possible counterparts, or if the only one could also be a result.
 pub(super) fn echoes(
     response: &StructSchema,
     request: &StructSchema,
@@ -44,14 +44,18 @@ pub(super) fn echoes(
 
     let partition = sources.iter().chain(&targets).copied().find(|field| is_partition(field));
     let partition = partition.filter(|_| !echoes.iter().any(|echo| is_partition(echo.to)));
-    let mut has_unrelated = false;
+    let mut is_doubtful = false;
     for identifier in partition.into_iter().chain(first) {
         if echoes.iter().any(|echo| echo.from == identifier) {
             continue;
         }
         match (&candidates(&targets, identifier)[..], &candidates(&sources, identifier)[..]) {
             ([], _) | (_, []) => {}
-            (&[to], &[from]) if is_unrelated(to, from) => has_unrelated = true,
+            (&[to], &[from]) if is_unrelated(to, from) => {
+                // If it is certainly a result, the client matches the elements by their position.
+                let has_entities = to.entity_type.is_some() && from.entity_type.is_some();
+                is_doubtful |= !has_entities && !is_partition(from);
+            }
             (&[to], &[from]) => {
                 targets.retain(|field| *field != to);
                 sources.retain(|field| *field != from);
@@ -62,7 +66,7 @@ pub(super) fn echoes(
             _ => return None,
         }
     }
-    (!has_unrelated || !echoes.is_empty()).then_some(echoes)
+    (!is_doubtful || !echoes.is_empty()).then_some(echoes)
 }
 
 pub(super) fn is_partition(field: &FieldSchema) -> bool {
