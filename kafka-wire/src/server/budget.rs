@@ -152,14 +152,23 @@ impl Charge {
         is_raised
     }
 
-    /// Shrinks the reservation to at most `bytes`.
+    /// Shrinks the reservation to at most `bytes`. A frame stops overdrawing if they fit.
     pub(super) fn lower(&mut self, bytes: usize) {
-        if bytes < self.bytes {
-            let mut state = lock(&self.budget.0);
-            state.capacity.give(self.share, self.bytes - bytes);
-            self.bytes = bytes;
-            state.wake();
+        if bytes >= self.granted() {
+            return;
         }
+
+        let mut state = lock(&self.budget.0);
+        if !self.overdraws {
+            state.capacity.give(self.share, self.bytes - bytes);
+        } else if state.capacity.take(self.share, bytes) {
+            state.capacity.part(self.share).may_overdraw = true;
+            self.overdraws = false;
+        } else {
+            return;
+        }
+        self.bytes = bytes;
+        state.wake();
     }
 
     /// The bytes that the frame and its decoded request may use.

@@ -278,15 +278,19 @@ impl NotStarted {
     /// Classifies the `error` of a decoder that had only `memory` bytes of the request's `limit`.
     #[cold]
     fn after(error: DecodeError, frame: &Bytes, memory: usize, limit: usize) -> Self {
-        match error.kind() {
+        // A charge includes the frame, so it cannot cover more than this.
+        let limit = limit.min(usize::MAX - frame.len());
+        let needed = match error.kind() {
             DecodeErrorKind::MemoryLimit { needed, remaining, .. } if memory < limit => {
-                let needed = memory.saturating_sub(remaining).saturating_add(needed);
-                // Doubling keeps the cost of all attempts linear.
-                let memory = needed.max(memory.saturating_mul(2)).min(limit);
-                Self::Uncharged { frame: frame.clone(), memory }
+                memory.saturating_sub(remaining).saturating_add(needed)
             }
-            _ => Self::failed(error),
-        }
+            // A handwritten codec may have replaced that error with its own.
+            DecodeErrorKind::Other(_) if memory < limit => limit,
+            _ => return Self::failed(error),
+        };
+        // Doubling keeps the cost of all attempts linear.
+        let memory = needed.max(memory.saturating_mul(2)).min(limit);
+        Self::Uncharged { frame: frame.clone(), memory }
     }
 }
 

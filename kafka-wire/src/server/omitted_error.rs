@@ -100,7 +100,8 @@ fn by_schema(
         let code = code.or_else(|| encoded_code(field)).filter(|code| code.is_error())?;
 
         let roles = roles(version);
-        let (mut has_code, mut first_error) = (false, None);
+        let mut has_code = false;
+        let mut first_error = None;
         let mut note = |field: &FieldSchema, code: ErrorCode| {
             let is_top_level = schema.root.fields.as_ptr_range().contains(&ptr::from_ref(field));
             let is_result =

@@ -8,7 +8,10 @@ use kafka_wire::sasl::{Passwords, Users};
 use kafka_wire::server::{
     Call, Context, Gate, Handle, Hook, Limit, Limits, Outcome, Reply, Server,
 };
-use kafka_wire::{Adapter, KafkaMessage};
+use kafka_wire::{
+    Adapter, Codec, DecodeError, DecodeErrorKind, DefaultValue, EncodeError, FieldType,
+    KafkaMessage, Reader, Writer,
+};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
@@ -289,7 +292,8 @@ async fn request_is_not_decoded_before_its_memory_is_charged() {
     }
 
     let list = |count| frame(0, &ListRequest { names: vec![String::new(); count], last: 1 }, 0);
-    let (large, small) = (list(BUDGET * 2 / 3 / size_of::<String>()), list(100));
+    let large = list(BUDGET * 2 / 3 / size_of::<String>());
+    let small = list(100);
     DECODED.store(0, Relaxed);
     let mut limits = Limits::default();
     limits.queued_max_request_bytes = BUDGET;
@@ -302,6 +306,72 @@ async fn request_is_not_decoded_before_its_memory_is_charged() {
     assert_eq!(DECODED.load(Relaxed), 2);
     sleep(60 * SECOND).await;
     assert_eq!(DECODED.load(Relaxed), 5);
+}
+
+/// Claims as many bytes of memory as its value says, and replaces the error of that claim.
+#[derive(Default)]
+struct Claim(u32);
+
+impl<'de> Codec<'de> for Claim {
+    const TYPE: FieldType = FieldType::Uint32;
+
+    fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
+        let bytes = u32::decode(reader)?;
+        match reader.reserve(bytes as usize) {
+            Ok(()) if bytes > 0 => Ok(Self(bytes)),
+            _ => Err(reader.error(DecodeErrorKind::Other("an invalid claim"))),
+        }
+    }
+
+    fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
+        self.0.encode(writer)
+    }
+
+    fn is_default(&self, _: DefaultValue) -> bool {
+        self.0 == 0
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn requests_that_fit_run_together_although_their_codec_hides_what_they_need() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 20_000, versions = "0", flexible = "0+", response = ClaimResponse)]
+    struct ClaimRequest {
+        claim: Claim,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 20_000, versions = "0", flexible = "0+")]
+    struct ClaimResponse {}
+
+    #[derive(KafkaMessage)]
+    #[kafka(requests)]
+    enum Claims {
+        Claim(ClaimRequest),
+    }
+
+    struct Granter;
+
+    impl Handle<ClaimRequest> for Granter {
+        async fn handle(&self, _: ClaimRequest, _: &Context) -> Reply<ClaimResponse> {
+            Ok(ClaimResponse {}.into())
+        }
+    }
+
+    let mut limits = Limits::default();
+    limits.queued_max_request_bytes = BUDGET;
+    limits.request_memory = Some(usize::MAX);
+    let server = Server::new::<Claims, _>(Granter).with_limits(limits).with_hook(Slow);
+    let start = Instant::now();
+    let mut clients = JoinSet::new();
+    for bytes in [0, 100_000, 100_000, 100_000] {
+        let (mut client, _) = connect(&server);
+        clients.spawn(async move {
+            client.write(&frame(0, &ClaimRequest { claim: Claim(bytes) }, 0)).await;
+            assert_eq!(client.frame().await.is_some(), bytes > 0);
+        });
+    }
+    clients.join_all().await;
+    assert_eq!(start.elapsed(), 10 * SECOND);
 }
 
 #[tokio::test(start_paused = true)]
