@@ -70,7 +70,7 @@ mod list_offsets;
 mod metadata;
 mod offset_fetch;
 mod offset_for_leader_epoch;
-mod produce;
+pub(crate) mod produce;
 mod reassignments;
 mod rebuilt_batches;
 mod response_budget;

@@ -13,6 +13,7 @@ use tracing::{error, info};
 
 use crate::access::authorizer::{Operation, Target};
 use crate::api::Api;
+use crate::api::produce::{Direct, ProduceApi};
 use crate::broker::Broker;
 use crate::configs::features::features;
 use crate::error::{Error, ErrorKind};
@@ -63,6 +64,7 @@ impl Broker {
             });
 
         let server = Server::new::<Api, _>(self.clone())
+            .with_apis::<ProduceApi, _>(Arc::new(Direct(self.clone())))
             .with_features(supported.into(), finalized.collect(), 1)
             .with_gate(self.0.metadata.gate.clone())
             .with_identity(state.start.cluster_id.clone(), state.nodes.controller());

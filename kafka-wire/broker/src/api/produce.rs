@@ -9,13 +9,13 @@ use std::time::Duration;
 
 use kafka_coordinator::internal::with_new_producer;
 use kafka_coordinator::transactions::Arrival;
-use kafka_wire::ErrorCode;
 use kafka_wire::internal::ConnectionHandle;
 use kafka_wire::messages::produce::{
     PartitionProduceResponse, ProduceRequest, ProduceResponse, TopicProduceResponse,
 };
 use kafka_wire::records::TimestampType;
 use kafka_wire::server::{Answer, Context, Handle, Reply};
+use kafka_wire::{ErrorCode, KafkaMessage};
 use tokio::time::Instant;
 
 use super::delegation::quota_size;
@@ -62,11 +62,42 @@ impl Drop for QueuedBatch {
     }
 }
 
+/// The API that [`Direct`] serves.
+#[derive(Debug, KafkaMessage)]
+#[kafka(requests)]
+pub(crate) enum ProduceApi {
+    Produce(ProduceRequest),
+}
+
+/// Serves the requests that reach the broker without passing through a custom handler.
+pub(crate) struct Direct(pub(crate) Broker);
+
+impl Handle<ProduceRequest> for Direct {
+    fn handle(
+        &self,
+        request: ProduceRequest,
+        context: &Context,
+    ) -> impl Future<Output = Reply<ProduceResponse>> + Send {
+        self.0.serve_produce(request, context, false)
+    }
+}
+
 impl Handle<ProduceRequest> for Broker {
-    async fn handle(
+    fn handle(
+        &self,
+        request: ProduceRequest,
+        context: &Context,
+    ) -> impl Future<Output = Reply<ProduceResponse>> + Send {
+        self.serve_produce(request, context, true)
+    }
+}
+
+impl Broker {
+    async fn serve_produce(
         &self,
         mut request: ProduceRequest,
         context: &Context,
+        is_delegated: bool,
     ) -> Reply<ProduceResponse> {
         self.respond_under_lease(context);
         let quota = self.0.meters.quota(&self.state(), context, PRODUCER_BYTE_RATE);
@@ -117,7 +148,7 @@ impl Handle<ProduceRequest> for Broker {
             let index = accepted.index;
             let connection = ConnectionHandle::of(context);
             let origin = Origin { acks, timeout_ms, connection };
-            let arrival = arrival(self, accepted.batch.producer_id(), context);
+            let arrival = arrival(self, accepted.batch.producer_id(), context, is_delegated);
             match enqueue(accepted, origin, arrival, &mut deadline).await {
                 Ok(mut queued) => match queued.receipt.take() {
                     Some(result) => {
@@ -140,7 +171,7 @@ impl Handle<ProduceRequest> for Broker {
         }
 
         let deadline = deadline.unwrap_or_else(|| Instant::now() + request_timeout);
-        // A handler may drop the answer unread, and acknowledge the batches itself.
+        // A handler may drop the `Answer` unread, and acknowledge the batches itself.
         waiting.iter_mut().for_each(|queued| queued.is_awaited = false);
         let answer = Answer::later(async move {
             waiting.iter_mut().for_each(|queued| queued.is_awaited = acks == Acks::Required);
@@ -187,11 +218,12 @@ fn authorize_transaction(
     Ok(true)
 }
 
-fn arrival(broker: &Broker, producer_id: i64, context: &Context) -> Arrival {
+fn arrival(broker: &Broker, producer_id: i64, context: &Context, is_delegated: bool) -> Arrival {
     if broker.storage().tuning.emulates_kafka {
         return Arrival::new(0);
     }
-    let is_new = broker.0.transactions.kind.producer_ids.is_new(producer_id);
+    // Only a custom handler can fail a first batch unnoticed. Otherwise Kafka's rule loses nothing.
+    let is_new = is_delegated && broker.0.transactions.kind.producer_ids.is_new(producer_id);
     with_new_producer(Arrival::new(context.peer().port()), is_new)
 }
 

@@ -9,7 +9,7 @@ use kafka_wire::server::{Context, Handle, Reply, Server};
 
 #[derive(KafkaMessage)]
 #[kafka(requests)]
-enum Api {
+pub(crate) enum Api {
     Produce(ProduceRequest),
 }
 

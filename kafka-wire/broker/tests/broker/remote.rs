@@ -149,7 +149,7 @@ impl Log for RemoteLog {
         self.remote.call("append", &self.name, append).await
     }
 
-    /// The blocks are those of the call's start.
+    /// Returns the blocks that were stored when the call started.
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
         let mut blocks = self.log.read(offset, max_bytes).await?;
         self.remote.edit_read.inspect(|edit| edit(&mut blocks));

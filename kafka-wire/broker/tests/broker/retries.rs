@@ -1,6 +1,7 @@
 //! An idempotent producer that retries its failed batches in order gets no sequence gap.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use kafka_broker::{Broker, Limits};
 use kafka_wire::ErrorCode as E;
@@ -8,6 +9,7 @@ use kafka_wire::messages::ProduceRequest;
 use kafka_wire::server::Peer;
 use tokio::time::sleep;
 
+use crate::forgetful::Api;
 use crate::probe::{Broken, Probe};
 use crate::support::*;
 
@@ -192,10 +194,23 @@ async fn send_as(client: &mut Client, writer: Writer, sequence: i32) -> E {
     client.produce(&request).await.error_code
 }
 
-/// A custom handler may have rejected the first batch.
+/// A client whose Produce requests reach the broker as those of a custom handler do.
+fn delegated(broker: &Broker) -> Client {
+    Client::of(&broker.server().with_apis::<Api, _>(Arc::new(broker.clone())))
+}
+
 #[tokio::test(start_paused = true)]
-async fn new_producer_must_start_at_sequence_0() {
-    let (_, broker, mut client) = start(Limits::default()).await;
+async fn new_producer_starts_anywhere_without_a_custom_handler() {
+    let (_, _broker, mut client) = start(Limits::default()).await;
+    let writer = new_producer(&mut client).await;
+    assert_eq!(send_as(&mut client, writer, 7).await, E::NONE);
+}
+
+/// The handler may have rejected the first batch.
+#[tokio::test(start_paused = true)]
+async fn new_producer_must_start_at_sequence_0_behind_a_custom_handler() {
+    let (_, broker, _) = start(Limits::default()).await;
+    let mut client = delegated(&broker);
     let writer = new_producer(&mut client).await;
     for (sequence, code) in [(1, HELD), (2, HELD), (0, E::NONE), (1, E::NONE), (2, E::NONE)] {
         assert_eq!(send_as(&mut client, writer, sequence).await, code);
@@ -236,13 +251,30 @@ async fn producer_that_may_have_been_forgotten_starts_anywhere() {
             }
             _ => writer.id += 1 << 30,
         }
-        assert_eq!(send_as(&mut Client::of(&broker.server()), writer, 9).await, E::NONE, "{cause}");
+        assert_eq!(send_as(&mut delegated(&broker), writer, 9).await, E::NONE, "{cause}");
     }
 }
 
 #[tokio::test(start_paused = true)]
+async fn forgotten_producer_starts_anywhere_after_the_log_reopens() {
+    let mut limits = Limits::default();
+    limits.max_producers = 1;
+    let (probe, broker, mut client) = start(limits).await;
+    let writer = new_producer(&mut client).await;
+    assert_eq!(send_as(&mut client, writer, 0).await, E::NONE);
+    assert_eq!(send(&mut client, 1..2).await, [E::NONE]);
+
+    probe.dials().broken = Some(("-0", Broken::Fails));
+    assert_eq!(send(&mut client, 2..3).await, [E::KAFKA_STORAGE_ERROR]);
+    probe.dials().broken = None;
+    sleep(MINUTE).await;
+    assert_eq!(send_as(&mut delegated(&broker), writer, 9).await, E::NONE);
+}
+
+#[tokio::test(start_paused = true)]
 async fn new_producer_can_skip_an_invalid_first_batch() {
-    let (_, _broker, mut client) = start(Limits::default()).await;
+    let (_, broker, _) = start(Limits::default()).await;
+    let mut client = delegated(&broker);
     let writer = new_producer(&mut client).await;
     let large = produce(FIRST, writer, None, 1, &["x".repeat(2 << 20)]);
     assert_eq!(client.produce(&large).await.error_code, E::MESSAGE_TOO_LARGE);
