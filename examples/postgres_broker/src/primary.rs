@@ -53,12 +53,14 @@ impl Report {
         Self { instance: (origin.history, started.ok().map(|row| row.get(0))), writes, origin }
     }
 
-    /// Whether the broker may use this server although `other` is writable too.
-    fn supersedes(&self, other: &Self) -> bool {
-        let (own, others) = (self.origin.history, other.origin.history);
-        let is_newer = !own.is_comparable(others) || own > others;
-        let has_later_writes = self.writes.zip(other.writes);
-        let has_later_writes = has_later_writes.is_some_and(|(a, b)| a.epoch > b.epoch || a == b);
+    /// Whether the broker may use this server although `other` is writable too. If either's writes
+    /// cannot be read, only a server that `is_in_use` qualifies.
+    fn supersedes(&self, other: &Self, is_in_use: bool) -> bool {
+        let history = self.origin.history;
+        let is_newer =
+            !history.is_comparable(other.origin.history) || history > other.origin.history;
+        let writes = self.writes.zip(other.writes);
+        let has_later_writes = writes.map_or(is_in_use, |(a, b)| a.epoch > b.epoch || a == b);
         self.instance == other.instance || (is_newer && has_later_writes)
     }
 }
@@ -76,15 +78,16 @@ impl Writes {
 }
 
 impl Choice {
-    /// Judges the servers that have responded to a survey, and returns the primary among them.
+    /// Compares the servers that have responded to a survey, and returns the primary among them.
     pub(crate) fn update<'a>(&mut self, reports: &'a [Report]) -> Option<&'a Report> {
         let writable = Vec::from_iter(reports.iter().filter(|it| it.origin.is_writable));
         let is_current = |it: &Report| self.check_age(&it.origin, it.writes).is_ok();
         let is_kept = |it: &&Report| Some(it.instance) == self.primary && is_current(it);
-        let is_primary = |it: &&Report| writable.iter().all(|other| it.supersedes(other));
+        let is_primary =
+            |it: &Report, is_in_use| writable.iter().all(|other| it.supersedes(other, is_in_use));
         let primary = match writable.iter().copied().find(is_kept) {
-            Some(kept) => Some(kept).filter(is_primary),
-            None => writable.iter().copied().find(is_primary),
+            Some(kept) => Some(kept).filter(|it| is_primary(it, self.conflict.is_none())),
+            None => writable.iter().copied().find(|it| is_primary(it, false)),
         };
 
         self.conflict = (primary.is_none() && !writable.is_empty()).then(|| conflict(&writable));
@@ -142,7 +145,7 @@ impl Choice {
 fn conflict(writable: &[&Report]) -> String {
     let servers = writable.iter().map(|it| format!("{} ({})", it.origin.server, it.origin.name));
     format!(
-        "{} are writable at once, and choosing one could lose acknowledged records; stop the \
+        "{} are writable at the same time, and choosing one could lose acknowledged records; stop the \
          server that you do not want to keep, or remove it from the URL",
         Vec::from_iter(servers).join(" and ")
     )

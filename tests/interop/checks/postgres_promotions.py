@@ -13,7 +13,7 @@ from programs import JAVA, cargo, check, run, settled
 from restored_groups import members
 
 OUTDATED = "outdated primary"
-CONFLICT = "are writable at once"
+CONFLICT = "are writable at the same time"
 
 
 def shut_down(server: Postgres) -> None:
@@ -52,7 +52,13 @@ def never_returns_to_the_old_primary(programs: pathlib.Path) -> str:
             new.query("postgres", "SELECT pg_promote()")
             append(host, "promoted", ["before"])
 
+            # The second error shows that a survey has failed to read the old primary's writes.
             old.start()
+            old.query("postgres", "ALTER TABLE kafka.logs RENAME epoch TO hidden")
+            errors = settled(lambda: old.output.read_text().count('"epoch" does not exist'), (1).__lt__)
+            check(errors > 1 and CONFLICT not in host.output.read_text(), "an unreadable old primary stops the broker")
+            old.query("postgres", "ALTER TABLE kafka.logs RENAME hidden TO epoch")
+
             shut_down(new)
             host.becomes("cut-off")
             new.start()
