@@ -187,6 +187,11 @@ impl Classic {
         topics.map_or_else(|| self.has_consumers(), |(topics, _)| topics.contains(topic))
     }
 
+    /// The subscribed topics, or none if the subscriptions cannot be read.
+    pub(super) fn subscribed_topics(&self) -> impl Iterator<Item = &KafkaString> {
+        self.topics.iter().flat_map(|(topics, _)| topics)
+    }
+
     /// Returns when the retention period starts for an offset that was committed at time
     /// `committed` (KIP-211). Returns `None` if offsets cannot expire in the group's current state.
     pub(super) fn retained_since(&self, committed: Timestamp) -> Option<Timestamp> {

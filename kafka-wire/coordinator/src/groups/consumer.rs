@@ -113,6 +113,10 @@ impl Consumer {
         self.subscribed.contains(topic)
     }
 
+    pub(super) fn subscribed_topics(&self) -> impl Iterator<Item = &KafkaString> {
+        self.subscribed.names()
+    }
+
     fn includes(&self, subscription: &Subscription, topic: &KafkaString) -> bool {
         subscription.names.binary_search(topic).is_ok()
             || self.patterns.matches(&subscription.pattern).binary_search(topic).is_ok()

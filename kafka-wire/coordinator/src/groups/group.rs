@@ -60,6 +60,13 @@ impl Group {
         }
     }
 
+    pub(super) fn subscribed_topics(&self) -> Vec<&KafkaString> {
+        match &self.kind {
+            Kind::Classic(group) => group.subscribed_topics().collect(),
+            Kind::Consumer(group) => group.subscribed_topics().collect(),
+        }
+    }
+
     /// Removes all members after a restore.
     pub(super) fn fence_members(&mut self, cx: &mut Context) {
         match &mut self.kind {

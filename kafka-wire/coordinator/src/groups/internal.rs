@@ -11,8 +11,7 @@ pub fn uncommitted_partitions<T>(groups: &Groups<T>) -> Vec<(KafkaString, KafkaS
     let topics = &groups.coordinator.cx.topics;
     let mut found = Vec::new();
     for (id, group) in groups.coordinator.groups.iter().filter(|(_, group)| !group.is_empty()) {
-        let subscribed = topics.names().filter(|name| group.is_subscribed(name));
-        for topic in subscribed.filter_map(|name| topics.named(name)) {
+        for topic in group.subscribed_topics().into_iter().filter_map(|name| topics.named(name)) {
             let places = (0..topic.partitions).map(|index| (topic.name.clone(), index));
             let uncommitted = places.filter(|place| !group.offsets.committed.contains_key(place));
             found.extend(uncommitted.map(|(name, index)| (id.clone(), name, index)));
