@@ -101,10 +101,10 @@ impl ObjectStore for Split {
         &self,
         keys: BoxStream<'static, Result<Path>>,
     ) -> BoxStream<'static, Result<Path>> {
-        let (before, after) = (Arc::clone(&self.directories), Arc::clone(&self.directories));
-        let deleted =
-            self.objects.delete_stream(keys.map_ok(move |key| before.stored_key(&key)).boxed());
-        deleted.map_ok(move |key| after.expected_key(&key)).boxed()
+        let directories = Arc::clone(&self.directories);
+        let stored = keys.map_ok(move |key| directories.stored_key(&key)).boxed();
+        let directories = Arc::clone(&self.directories);
+        self.objects.delete_stream(stored).map_ok(move |key| directories.expected_key(&key)).boxed()
     }
 
     fn list(&self, prefix: Option<&Path>) -> BoxStream<'static, Result<ObjectMeta>> {
