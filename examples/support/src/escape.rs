@@ -31,7 +31,7 @@ fn escape<'t>(text: &'t str, kept: &[char]) -> Cow<'t, str> {
         );
         (c.is_control() || is_layout) && !kept.contains(&c)
     };
-    if !skip_printable_ascii(text).contains(needs_escape) {
+    if !contains_special(text, needs_escape) {
         return Cow::Borrowed(text);
     }
     let mut escaped = String::with_capacity(text.len());
@@ -44,15 +44,19 @@ fn escape<'t>(text: &'t str, kept: &[char]) -> Cow<'t, str> {
     Cow::Owned(escaped)
 }
 
-/// Skips the leading blocks of `text` that contain only printable ASCII.
-fn skip_printable_ascii(text: &str) -> &str {
-    const BLOCK: usize = 64;
-    // Unlike `all`, `fold` has no early exit, so LLVM vectorizes it.
-    let is_printable =
-        |block: &&[u8]| block.iter().fold(true, |all, byte| all & (b' '..=b'~').contains(byte));
-    let skipped: usize =
-        text.as_bytes().chunks(BLOCK).take_while(is_printable).map(<[u8]>::len).sum();
-    text.get(skipped..).unwrap_or(text)
+/// Same as `text.contains(is_special)`, but skips blocks of printable ASCII.
+fn contains_special(mut text: &str, is_special: impl Fn(char) -> bool) -> bool {
+    const BLOCK: usize = 128;
+    while !text.is_empty() {
+        let (block, rest) = text.split_at(text.ceil_char_boundary(BLOCK));
+        // Unlike `all`, `fold` has no early exit, so LLVM vectorizes it.
+        let is_printable = block.bytes().fold(true, |all, byte| all & matches!(byte, b' '..=b'~'));
+        if !is_printable && block.contains(&is_special) {
+            return true;
+        }
+        text = rest;
+    }
+    false
 }
 
 #[cfg(test)]
@@ -71,9 +75,9 @@ mod tests {
 
     #[test]
     fn escapes_at_every_position_of_a_long_line() {
-        for at in 0..100 {
-            let before = "~".repeat(at);
-            let after = " ".repeat(100 - at);
+        for at in 0..300 {
+            let before = format!("…{}", "~".repeat(at));
+            let after = " ".repeat(300 - at);
             for (c, escaped) in [('\x1f', "001f"), ('\x7f', "007f"), ('\u{202e}', "202e")] {
                 let text = format!("{before}{c}{after}");
                 assert_eq!(line(&text), format!("{before}\\u{escaped}{after}"));
