@@ -1,13 +1,13 @@
 //! Formats batches and records as text or JSON.
 
-use std::fmt::{self, Display, Formatter};
+use std::io::{self, Write as _};
 use std::time::Duration;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use kafka_wire::explain::Secrets;
-use kafka_wire::json::{Json, LogRecordJson};
-use kafka_wire::records::{Record, RecordBatch, RecordHeader};
+use kafka_wire::json::LogRecordJson;
+use kafka_wire::records::{Record, RecordBatch};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use crate::dump_log::content::{Content, Decoded};
@@ -78,159 +78,176 @@ impl Serialize for BatchJson<'_> {
     }
 }
 
-/// A record and its decoded content. It displays as a line of text, and serializes as an object.
-pub(crate) struct RecordLine<'a> {
-    pub(crate) record: &'a Record<'a>,
-    pub(crate) content: &'a Content,
-}
-
-impl Display for RecordLine<'_> {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let Self { record, content } = *self;
-        write!(f, "  {:>8}  {}  ", record.offset, time(record.timestamp))?;
-        match &content.decoded {
-            Decoded::Message(message) => write_message(f, message, content.marker)?,
-            _ if content.is_secret => write!(f, "{} = {}", Shown(record.key), Secrets::HIDDEN)?,
-            _ => write!(f, "{} = {}", Shown(record.key), Shown(record.value))?,
+/// Writes a record and its decoded content as text.
+pub(crate) fn record_text(
+    out: &mut Vec<u8>,
+    record: &Record<'_>,
+    content: &Content,
+) -> io::Result<()> {
+    write!(out, "  {:>8}  {}  ", record.offset, time(record.timestamp))?;
+    if let Decoded::Message(message) = &content.decoded {
+        message_text(out, message, content.marker)?;
+    } else {
+        bytes_text(out, record.key)?;
+        out.extend(b" = ");
+        match content.is_secret {
+            true => out.extend(Secrets::HIDDEN.as_bytes()),
+            false => bytes_text(out, record.value)?,
         }
-        for header in record.headers {
-            f.write_str("  ")?;
-            match plain(header.key) {
-                Some(key) => f.write_str(key)?,
-                None => String::from_utf8_lossy(header.key).escape_debug().fmt(f)?,
-            }
-            f.write_str(": ")?;
-            Shown(header.value).fmt(f)?;
+    }
+    for header in record.headers {
+        out.extend(b"  ");
+        match is_plain(header.key) {
+            true => out.extend(header.key),
+            false => write!(out, "{}", String::from_utf8_lossy(header.key).escape_debug())?,
         }
-        match &content.decoded {
-            Decoded::Unknown => f.write_str("  (unknown type or version)"),
-            Decoded::Broken(error) => write!(f, "  (cannot be decoded: {error})"),
-            _ => Ok(()),
-        }
+        out.extend(b": ");
+        bytes_text(out, header.value)?;
+    }
+    match &content.decoded {
+        Decoded::Unknown => write!(out, "  (unknown type or version)"),
+        Decoded::Broken(error) => write!(out, "  (cannot be decoded: {error})"),
+        _ => Ok(()),
     }
 }
 
-fn write_message(
-    f: &mut Formatter<'_>,
+fn message_text(
+    out: &mut Vec<u8>,
     message: &LogRecordJson,
     marker: Option<&str>,
-) -> fmt::Result {
-    // This is faster than `Value`'s `Display`, which passes each token through the formatter.
-    let text = |json: &Json| serde_json::to_string(&json.value).map_err(|_| fmt::Error);
-    f.write_str(message.name)?;
+) -> io::Result<()> {
+    out.extend(message.name.as_bytes());
     if let Some(version) = message.version {
-        write!(f, " v{version}")?;
+        write!(out, " v{version}")?;
     }
     if let (Some(marker), Some(_)) = (marker, &message.value) {
-        write!(f, "  {marker}")?;
+        write!(out, "  {marker}")?;
     }
     if let Some(key) = &message.key {
-        write!(f, "  {} =", text(key)?)?;
+        out.extend(b"  ");
+        serde_json::to_writer(&mut *out, &key.value)?;
+        out.extend(b" =");
     }
+    out.extend(b"  ");
     match &message.value {
-        Some(value) => write!(f, "  {}", text(value)?),
-        None => f.write_str("  deleted"),
+        Some(value) => serde_json::to_writer(out, &value.value)?,
+        None => out.extend(b"deleted"),
+    }
+    Ok(())
+}
+
+/// Writes the start of a key or value. UTF-8 text is quoted and escaped, and other data is shown in
+/// hex.
+fn bytes_text(out: &mut Vec<u8>, bytes: Option<&[u8]>) -> io::Result<()> {
+    let Some(bytes) = bytes else { return write!(out, "null") };
+    if bytes.len() <= SHOWN && is_plain(bytes) {
+        quote(out, bytes);
+        return Ok(());
+    }
+    match str::from_utf8(bytes) {
+        Ok(text) => {
+            let head = text.get(..text.floor_char_boundary(SHOWN)).unwrap_or_default();
+            write!(out, "{:?}", head.trim_end_matches('\u{fffd}'))?;
+        }
+        Err(_) => write!(out, "0x{}", hex::encode(bytes.get(..SHOWN).unwrap_or(bytes)))?,
+    }
+    match bytes.len() {
+        length if length > SHOWN => write!(out, "… ({length} bytes)"),
+        _ => Ok(()),
     }
 }
 
-impl Serialize for RecordLine<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Self { record, content } = *self;
-        let mut map = serializer.serialize_map(None)?;
-        map.serialize_entry("offset", &record.offset)?;
-        map.serialize_entry("timestamp", &record.timestamp)?;
-        match &content.decoded {
-            Decoded::Message(message) => {
-                map.serialize_entry("type", message.name)?;
-                map.serialize_entry("version", &message.version)?;
-                if let Some(marker) = content.marker {
-                    map.serialize_entry("endTxnMarker", marker)?;
-                }
-                if let Some(key) = &message.key {
-                    map.serialize_entry("key", &key.value)?;
-                }
-                map.serialize_entry("value", &message.value.as_ref().map(|json| &json.value))?;
-            }
-            Decoded::Plain | Decoded::Unknown | Decoded::Broken(_) => {
-                bytes_entry(&mut map, "key", record.key)?;
-                let hidden = content.is_secret.then_some(Secrets::HIDDEN.as_bytes());
-                bytes_entry(&mut map, "value", hidden.or(record.value))?;
-            }
+/// Writes a record and its decoded content as a JSON object. A `Serialize` implementation would
+/// validate and escape each key of each header, which takes most of the time.
+pub(crate) fn record_json(
+    out: &mut Vec<u8>,
+    record: &Record<'_>,
+    content: &Content,
+) -> io::Result<()> {
+    out.push(b'{');
+    entry(out, "offset", &record.offset)?;
+    entry(out, "timestamp", &record.timestamp)?;
+    if let Decoded::Message(message) = &content.decoded {
+        entry(out, "type", &message.name)?;
+        entry(out, "version", &message.version)?;
+        if let Some(marker) = content.marker {
+            entry(out, "endTxnMarker", &marker)?;
         }
-        match &content.decoded {
-            Decoded::Unknown => map.serialize_entry("unknown", &true)?,
-            Decoded::Broken(error) => map.serialize_entry("error", error)?,
-            _ => {}
+        if let Some(key) = &message.key {
+            entry(out, "key", &key.value)?;
         }
-        if !record.headers.is_empty() {
-            map.serialize_entry("headers", &HeadersJson(record))?;
+        entry(out, "value", &message.value.as_ref().map(|json| &json.value))?;
+    } else {
+        bytes_entry(out, "key", record.key)?;
+        let hidden = content.is_secret.then_some(Secrets::HIDDEN.as_bytes());
+        bytes_entry(out, "value", hidden.or(record.value))?;
+    }
+    match &content.decoded {
+        Decoded::Unknown => entry(out, "unknown", &true)?,
+        Decoded::Broken(error) => entry(out, "error", error)?,
+        _ => {}
+    }
+    if !record.headers.is_empty() {
+        start_entry(out, "headers");
+        out.push(b'[');
+        for header in record.headers {
+            separate(out);
+            out.push(b'{');
+            bytes_entry(out, "key", Some(header.key))?;
+            bytes_entry(out, "value", header.value)?;
+            out.push(b'}');
         }
-        map.end()
+        out.push(b']');
     }
-}
-
-struct HeadersJson<'a>(&'a Record<'a>);
-
-impl Serialize for HeadersJson<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_seq(self.0.headers.iter().map(HeaderJson))
-    }
-}
-
-struct HeaderJson<'a>(RecordHeader<'a>);
-
-impl Serialize for HeaderJson<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut map = serializer.serialize_map(None)?;
-        bytes_entry(&mut map, "key", Some(self.0.key))?;
-        bytes_entry(&mut map, "value", self.0.value)?;
-        map.end()
-    }
+    out.push(b'}');
+    Ok(())
 }
 
 /// Adds `bytes` as text under `key` if they are valid UTF-8. Other data is base64-encoded, and
 /// the key gets a suffix, as in `valueBase64`.
-fn bytes_entry<M: SerializeMap>(
-    map: &mut M,
-    key: &str,
-    bytes: Option<&[u8]>,
-) -> Result<(), M::Error> {
-    match bytes.map(|bytes| str::from_utf8(bytes).map_err(|_| bytes)).transpose() {
-        Ok(text) => map.serialize_entry(key, &text),
-        Err(bytes) => map.serialize_entry(&format!("{key}Base64"), &BASE64_STANDARD.encode(bytes)),
+#[inline(always)]
+fn bytes_entry(out: &mut Vec<u8>, key: &str, bytes: Option<&[u8]>) -> io::Result<()> {
+    let Some(bytes) = bytes else { return entry(out, key, &()) };
+    if is_plain(bytes) {
+        start_entry(out, key);
+        quote(out, bytes);
+        return Ok(());
+    }
+    match str::from_utf8(bytes) {
+        Ok(text) => entry(out, key, &text),
+        Err(_) => entry(out, &format!("{key}Base64"), &BASE64_STANDARD.encode(bytes)),
     }
 }
 
-/// Displays the start of a key or value. UTF-8 text is quoted and escaped, and other data is shown
-/// in hex.
-struct Shown<'a>(Option<&'a [u8]>);
+fn entry(out: &mut Vec<u8>, key: &str, value: &impl Serialize) -> io::Result<()> {
+    start_entry(out, key);
+    Ok(serde_json::to_writer(out, value)?)
+}
 
-impl Display for Shown<'_> {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let Some(bytes) = self.0 else { return f.write_str("null") };
-        if bytes.len() <= SHOWN
-            && let Some(text) = plain(bytes)
-        {
-            return ["\"", text, "\""].into_iter().try_for_each(|part| f.write_str(part));
-        }
-        match str::from_utf8(bytes) {
-            Ok(text) => {
-                let head = (0..=SHOWN.min(text.len())).rev().find_map(|end| text.get(..end));
-                fmt::Debug::fmt(head.unwrap_or_default().trim_end_matches('\u{fffd}'), f)?;
-            }
-            Err(_) => write!(f, "0x{}", hex::encode(bytes.get(..SHOWN).unwrap_or(bytes)))?,
-        }
-        match bytes.len() {
-            length if length > SHOWN => write!(f, "… ({length} bytes)"),
-            _ => Ok(()),
-        }
+#[inline(always)]
+fn start_entry(out: &mut Vec<u8>, key: &str) {
+    separate(out);
+    quote(out, key.as_bytes());
+    out.push(b':');
+}
+
+/// Writes a comma, except at the start of an object or array.
+fn separate(out: &mut Vec<u8>) {
+    if !matches!(out.last(), Some(b'{' | b'[')) {
+        out.push(b',');
     }
 }
 
-/// Returns `bytes` as text if they need no escapes, which spares formatting each character.
-fn plain(bytes: &[u8]) -> Option<&str> {
-    let is_plain = |byte: &u8| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\'' | b'\\');
-    bytes.iter().all(is_plain).then(|| str::from_utf8(bytes).ok())?
+#[inline(always)]
+fn quote(out: &mut Vec<u8>, plain: &[u8]) {
+    out.push(b'"');
+    out.extend(plain);
+    out.push(b'"');
+}
+
+/// Whether `bytes` are text that needs no escapes, so that they can be copied.
+fn is_plain(bytes: &[u8]) -> bool {
+    bytes.iter().all(|byte| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\'' | b'\\'))
 }
 
 /// Formats a timestamp as date and time, or as a number if it is out of range.

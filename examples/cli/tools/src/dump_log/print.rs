@@ -1,8 +1,8 @@
 //! Filters and writes the output, and reports errors.
 
-use std::fmt::{self, Write as _};
+use std::fmt;
 use std::io::{self, Write};
-use std::mem;
+
 use std::path::Path;
 
 use examples_support::escape;
@@ -16,14 +16,14 @@ use serde_json::{Value, json};
 use crate::dump_log::Args;
 use crate::dump_log::content::Content;
 use crate::dump_log::index::Entry;
-use crate::dump_log::lines::{BatchJson, RecordLine, batch_text, time};
+use crate::dump_log::lines::{BatchJson, batch_text, record_json, record_text, time};
 
 /// Writes output in the requested format, and reports errors.
 #[derive(Debug)]
 pub(crate) struct Printer<W> {
     out: W,
     /// A reused buffer for a line.
-    line: String,
+    line: Vec<u8>,
     form: Form,
     records: bool,
     from_offset: i64,
@@ -51,7 +51,7 @@ impl<W: Write> Printer<W> {
         };
         Self {
             out,
-            line: String::new(),
+            line: Vec::new(),
             form,
             records: !args.batches,
             from_offset: args.from_offset.unwrap_or(i64::MIN),
@@ -137,10 +137,9 @@ impl<W: Write> Printer<W> {
         if !self.prints_records() || !self.takes(record.offset) {
             return Ok(());
         }
-        let line = RecordLine { record, content };
         match self.form {
-            Form::Text => self.text(line),
-            Form::Json => self.json(&line),
+            Form::Text => self.line(|line| record_text(line, record, content)),
+            Form::Json => self.line(|line| record_json(line, record, content)),
             Form::Summary => Ok(()),
         }
     }
@@ -192,17 +191,19 @@ impl<W: Write> Printer<W> {
         self.summary(format_args!("{} producers", entries.len()))
     }
 
-    fn text(&mut self, line: impl fmt::Display) -> io::Result<()> {
-        self.line.clear();
-        write!(self.line, "{line}").map_err(io::Error::other)?;
-        writeln!(self.out, "{}", escape::line(&self.line))
+    fn text(&mut self, text: impl fmt::Display) -> io::Result<()> {
+        self.line(|line| write!(line, "{text}"))
     }
 
     fn json(&mut self, value: &impl Serialize) -> io::Result<()> {
-        let mut line = mem::take(&mut self.line).into_bytes();
-        line.clear();
-        serde_json::to_writer(&mut line, value)?;
-        self.line = String::from_utf8(line).map_err(io::Error::other)?;
-        writeln!(self.out, "{}", escape::json(&self.line))
+        self.line(|line| Ok(serde_json::to_writer(line, value)?))
+    }
+
+    /// Prints what `write` produces as one line. The escapes are also valid in JSON strings.
+    fn line(&mut self, write: impl FnOnce(&mut Vec<u8>) -> io::Result<()>) -> io::Result<()> {
+        self.line.clear();
+        write(&mut self.line)?;
+        let line = str::from_utf8(&self.line).map_err(io::Error::other)?;
+        writeln!(self.out, "{}", escape::line(line))
     }
 }

@@ -164,6 +164,30 @@ fn escapes_and_truncates_plain_records_for_the_terminal() {
 }
 
 #[test]
+fn prints_each_header_as_text_or_as_bytes() {
+    let file = partition_dir("headers", "orders-0").join("00000000000000000000.log");
+    let mut batch = RecordBatchBuilder::new(BatchOptions::new()).expect("options");
+    let headers = [
+        RecordHeader::new("plain", Some(b"[{")),
+        RecordHeader::new("a\"b", Some("\u{202e}\\é".as_bytes())),
+        RecordHeader::new("", Some(b"\xff")),
+        RecordHeader::new("null", None),
+    ];
+    batch.append(-1, None, None, &headers).expect("a record");
+    fs::write(&file, batch.build().expect("a batch")).expect("written");
+    let last_line = |options| dump_log(options, &[&file]).1.lines().last().map(str::to_owned);
+
+    let text = r#"null = null  plain: "[{"  a\"b: "\u{202e}\\é"  : 0xff  null: null"#;
+    assert_eq!(last_line(&[]), Some(format!("         0  -1  {text}")));
+    let json = concat!(
+        r#"{"offset":0,"timestamp":-1,"key":null,"value":null,"headers":["#,
+        r#"{"key":"plain","value":"[{"},{"key":"a\"b","value":"\u202e\\é"},"#,
+        r#"{"key":"","valueBase64":"/w=="},{"key":"null","value":null}]}"#,
+    );
+    assert_eq!(last_line(&["--json"]).as_deref(), Some(json));
+}
+
+#[test]
 fn corrupt_file_is_printed_up_to_the_corruption() {
     let dir = partition_dir("broken", "__cluster_metadata-0");
     let whole = metadata_log();
