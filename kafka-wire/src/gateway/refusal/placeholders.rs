@@ -3,8 +3,10 @@
 //! An error response fills most fields with their defaults. If a field's adapter rejects its
 //! default, the placeholder is sent instead. For example, an IP address cannot be an empty string.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::Range;
+use core::ptr;
 
 use bytes::Bytes;
 
@@ -16,8 +18,31 @@ use crate::options::DecodeOptions;
 use crate::schema::{FieldSchema, FieldType, Marks, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
-/// The position of a rejected default in the body, and the bytes that replace it.
-type Replacement = (Range<usize>, Vec<u8>);
+#[derive(Default)]
+struct Found {
+    /// The position of each rejected default in the body, and the bytes that replace it.
+    replacements: Vec<(Range<usize>, Bytes)>,
+    /// The placeholder by field and flexibility, so that each entry does not build it again.
+    placeholders: BTreeMap<(*const FieldSchema, bool), Option<Bytes>>,
+}
+
+impl Found {
+    fn placeholder(&mut self, field: &FieldSchema, reader: &Reader<'_>) -> Option<Bytes> {
+        if !may_have_one(field) {
+            return None;
+        }
+        let version = reader.version();
+        let is_flexible = reader.is_flexible();
+        let build = || {
+            let placeholder = field.encoded_placeholder(version, is_flexible);
+            #[cfg(feature = "schemas")]
+            let placeholder =
+                placeholder.or_else(|| field.listed_placeholder(version).filter(|_| is_flexible));
+            placeholder.map(Bytes::from)
+        };
+        self.placeholders.entry((ptr::from_ref(field), is_flexible)).or_insert_with(build).clone()
+    }
+}
 
 /// Replaces each rejected default among the untagged fields of `body`.
 pub(super) fn insert(
@@ -29,7 +54,7 @@ pub(super) fn insert(
         return Ok(body);
     }
     let reader = Reader::new(&body, &DecodeOptions::new());
-    let mut found = Vec::new();
+    let mut found = Found::default();
     in_struct(
         reader.at_version(version, response.is_flexible(version)),
         &response.root,
@@ -38,9 +63,9 @@ pub(super) fn insert(
 
     let mut replaced = Vec::with_capacity(body.len());
     let mut copied = 0;
-    for (default, placeholder) in found {
+    for (default, placeholder) in found.replacements {
         replaced.extend_from_slice(body.get(copied..default.start).unwrap_or_default());
-        replaced.extend(placeholder);
+        replaced.extend_from_slice(&placeholder);
         copied = default.end;
     }
     replaced.extend_from_slice(body.get(copied..).unwrap_or_default());
@@ -49,31 +74,26 @@ pub(super) fn insert(
 
 fn may_need_any(schema: &StructSchema) -> bool {
     let mut fields = schema.fields.iter();
-    fields.any(|field| {
-        field.placeholder.0.is_some()
-            || field.marks.has(Marks::PLACEHOLDER)
-            || field.ty.nested().is_some_and(may_need_any)
-    })
+    fields.any(|field| may_have_one(field) || field.ty.nested().is_some_and(may_need_any))
+}
+
+fn may_have_one(field: &FieldSchema) -> bool {
+    field.placeholder.0.is_some() || field.marks.has(Marks::PLACEHOLDER)
 }
 
 fn in_struct(
     mut reader: Reader<'_>,
     schema: &'static StructSchema,
-    found: &mut Vec<Replacement>,
+    found: &mut Found,
 ) -> Result<(), DecodeError> {
     let version = reader.version();
     let fields = Fields::read(&mut reader, schema)?;
     for (field, mut value) in fields.iter().filter(|(field, _)| field.is_positional(version)) {
         let start = value.reader.offset();
-        let is_flexible = value.reader.is_flexible();
-        let placeholder = field.encoded_placeholder(version, is_flexible);
-        #[cfg(feature = "schemas")]
-        let placeholder =
-            placeholder.or_else(|| field.listed_placeholder(version).filter(|_| is_flexible));
-        if let Some(placeholder) = placeholder
+        if let Some(placeholder) = found.placeholder(field, &value.reader)
             && take_default(field, &mut value)?
         {
-            found.push((start..value.reader.offset(), placeholder));
+            found.replacements.push((start..value.reader.offset(), placeholder));
         } else if field.ty.nested().is_some() {
             in_value(value, found)?;
         }
@@ -115,7 +135,7 @@ fn is_blank(field: &FieldSchema, mut value: Encoded<'_>) -> Result<bool, DecodeE
     })
 }
 
-fn in_value(mut value: Encoded<'_>, found: &mut Vec<Replacement>) -> Result<(), DecodeError> {
+fn in_value(mut value: Encoded<'_>, found: &mut Found) -> Result<(), DecodeError> {
     match value.ty {
         FieldType::Struct(schema) => match value.reader.is_present(value.null)? {
             true => in_struct(value.reader, schema, found),
