@@ -138,24 +138,18 @@ impl Visit<'_> {
         })
     }
 
+    #[expect(clippy::indexing_slicing, reason = "the slot is a remainder of the length")]
     fn class_of(&mut self, structure: &'static StructSchema, field: &'static FieldSchema) -> Class {
         let slot = ptr::from_ref(field).addr() / size_of::<FieldSchema>() % self.classes.len();
-        #[expect(clippy::indexing_slicing, reason = "the slot is a remainder of the length")]
-        let cached = &mut self.classes[slot];
-        match *cached {
-            Some((owner, known, class)) if ptr::eq(known, field) && ptr::eq(owner, structure) => {
-                class
-            }
-            _ => {
-                cached
-                    .insert((
-                        structure,
-                        field,
-                        class(self.message, self.has_table, structure, field),
-                    ))
-                    .2
-            }
+        if let Some((owner, known, class)) = self.classes[slot]
+            && ptr::eq(known, field)
+            && ptr::eq(owner, structure)
+        {
+            return class;
         }
+        let class = class(self.message, self.has_table, structure, field);
+        self.classes[slot] = Some((structure, field, class));
+        class
     }
 
     fn value<'a>(
