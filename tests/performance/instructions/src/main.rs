@@ -1,7 +1,8 @@
 //! Our own workloads for `.ci/instructions`: each run executes one operation, and callgrind counts
 //! the instructions of `run_measured`.
 //!
-//! `instructions` lists the workloads; `instructions NAME` runs one.
+//! `instructions` lists the workloads; `instructions NAME` runs one. `instructions --segment` writes
+//! the input of `dump-log`.
 
 mod borrowed;
 mod calls;
@@ -124,6 +125,7 @@ const WORKLOADS: [Workload; 75] = [
 fn main() {
     match std::env::args().nth(1) {
         None => all().for_each(|(name, _)| println!("{name}")),
+        Some(option) if option == "--segment" => records::write_segment(),
         Some(wanted) => match all().find(|(name, _)| *name == wanted) {
             Some((_, run)) => run(),
             None => {

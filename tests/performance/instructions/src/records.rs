@@ -1,12 +1,13 @@
-//! A batch of 1,000 records of 100 bytes, with each codec.
+//! A batch of 1,000 records of 100 bytes, with each codec, and one with many headers.
 
 use std::hint::black_box;
+use std::io::{self, Write as _};
 
 use bytes::Bytes;
 use kafka_wire::Records;
 use kafka_wire::records::{
-    BatchOptions, Compression, Decompressor, RecordBatch, RecordBatchBuilder, RecordsOptions,
-    TimestampType, ValidationOptions,
+    BatchOptions, Compression, Decompressor, RecordBatch, RecordBatchBuilder, RecordHeader,
+    RecordsOptions, TimestampType, ValidationOptions,
 };
 
 use crate::measure;
@@ -106,4 +107,14 @@ pub fn copy(compression: Compression) {
         log.extend_from_slice(black_box(&bytes));
         black_box(&log);
     });
+}
+
+/// Writes a batch of 1,000 records with 100 headers each to standard output.
+pub fn write_segment() {
+    let headers = [RecordHeader::new("trace", Some(b"4bf92f35")); 100];
+    let mut batch = RecordBatchBuilder::new(BatchOptions::new()).expect("a workload");
+    for timestamp in 0..1000 {
+        batch.append(timestamp, None, Some(&[b'a'; 100]), &headers).expect("a workload");
+    }
+    io::stdout().write_all(&batch.build().expect("a workload")).expect("a workload");
 }
