@@ -9,7 +9,7 @@ from results import read
 
 def commands() -> None:
     line(
-        "Our CPU time divided by that of Kafka 4.4's tools or tshark, from [`commands.py`](../commands.py)."
+        "CPU time relative to Kafka 4.4's tools or tshark, from [`commands.py`](../commands.py)."
         " The ratio compares the time that ten times the input adds, so it excludes startup and most of the JVM's"
         " warm-up. *Growth* is the largest factor in our own time. The tools print different things: `DumpLogSegments` omits"
         " header values, `--deep-iteration` prints each record whereas `--verify` rebuilds each batch, and tshark"
