@@ -194,7 +194,7 @@ async fn send_as(client: &mut Client, writer: Writer, sequence: i32) -> E {
     client.produce(&request).await.error_code
 }
 
-/// A client whose Produce requests reach the broker as those of a custom handler do.
+/// Returns a client whose Produce requests take the same path as requests from a custom handler.
 fn delegated(broker: &Broker) -> Client {
     Client::of(&broker.server().with_apis::<Api, _>(Arc::new(broker.clone())))
 }
