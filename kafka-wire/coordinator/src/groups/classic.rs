@@ -187,9 +187,13 @@ impl Classic {
         topics.map_or_else(|| self.has_consumers(), |(topics, _)| topics.contains(topic))
     }
 
-    /// The subscribed topics, or none if the subscriptions cannot be read.
-    pub(super) fn subscribed_topics(&self) -> impl Iterator<Item = &KafkaString> {
-        self.topics.iter().flat_map(|(topics, _)| topics)
+    /// The topics for which [`Self::is_subscribed`] returns `true`.
+    pub(super) fn subscribed_topics<'a>(&'a self, cx: &'a Context) -> Vec<&'a KafkaString> {
+        match &self.topics {
+            Some((topics, _)) => topics.iter().collect(),
+            None if self.has_consumers() => cx.topics.names().collect(),
+            None => Vec::new(),
+        }
     }
 
     /// Returns when the retention period starts for an offset that was committed at time

@@ -60,9 +60,9 @@ impl Group {
         }
     }
 
-    pub(super) fn subscribed_topics(&self) -> Vec<&KafkaString> {
+    pub(super) fn subscribed_topics<'a>(&'a self, cx: &'a Context) -> Vec<&'a KafkaString> {
         match &self.kind {
-            Kind::Classic(group) => group.subscribed_topics().collect(),
+            Kind::Classic(group) => group.subscribed_topics(cx),
             Kind::Consumer(group) => group.subscribed_topics().collect(),
         }
     }

@@ -1,6 +1,7 @@
 //! After a restore, every member rejoins, and none can commit its old position first.
 
 use kafka_coordinator::groups::{Client, GroupResponse, GroupState, Groups};
+use kafka_coordinator::internal::uncommitted_partitions;
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::*;
 
@@ -169,4 +170,29 @@ fn member_of_a_group_that_is_not_in_the_backup_rejoins_without_committing() {
         }
         assert_eq!(broker.commit(commit("without members", 0, 5, "")), E::NONE);
     }
+}
+
+/// The partitions whose producers would wait for a group, if a second topic exists.
+fn uncommitted(broker: &mut Broker) -> Vec<String> {
+    broker.groups.put_topic(topic(1, 1));
+    let found = uncommitted_partitions(&broker.groups);
+    found.iter().map(|(_, topic, index)| format!("{topic}-{index}")).collect()
+}
+
+#[test]
+fn only_subscribed_partitions_count_as_uncommitted() {
+    let mut broker = with_offset();
+    assert_eq!(broker.send(1, consumer_join("g", "a")).error_code, E::NONE);
+    assert_eq!(uncommitted(&mut broker), ["t0-1"]);
+}
+
+#[test]
+fn every_topic_counts_if_a_subscription_cannot_be_decoded() {
+    let mut broker = with_offset();
+    begin_join(&mut broker, "a");
+    broker.now += 2 * i64::from(DELAY_MS);
+    broker.groups.advance(broker.now);
+
+    assert_eq!(state(&broker), (GroupState::CompletingRebalance, 1));
+    assert_eq!(uncommitted(&mut broker), ["t0-1", "t1-0"]);
 }
