@@ -81,6 +81,9 @@ def observe(folder, case):
         name, *arguments = shlex.split(command.format(**places))
         answers = []
         with started([folder / name, *arguments], work) as program:
+            if "{control}" in command:
+                # The nodes start first, and no frames are kept until the control server runs.
+                wait_until_served(program, places["control"], nodes.connect)
             if "{port}" in command:
                 wait_until_served(program, places["port"])
                 if "{control}" in command:
@@ -140,11 +143,11 @@ def started(command, work):
             program.kill()
 
 
-def wait_until_served(program, port):
+def wait_until_served(program, port, ask=nodes.ask_for_metadata):
     deadline = time.monotonic() + PATIENCE_SECONDS
     while program.poll() is None and time.monotonic() < deadline:
         with contextlib.suppress(ConnectionError):
-            return nodes.ask_for_metadata(port)
+            return ask(port)
         time.sleep(0.05)
 
 

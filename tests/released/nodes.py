@@ -36,6 +36,10 @@ def read_frame(stream):
     return stream.read(struct.unpack(">i", size)[0]) if len(size) == 4 else None
 
 
+def connect(port):
+    socket.create_connection(("127.0.0.1", port), timeout=60).close()
+
+
 def ask_for_metadata(port):
     """Sends Metadata v1 for all topics, and waits for the answer."""
     with socket.create_connection(("127.0.0.1", port), timeout=60) as connection:
