@@ -59,21 +59,35 @@ impl Adjuster {
         self.insert_placeholders(&mut value);
         self.for_each_field(&mut value, &mut |field, place| {
             // With `none = 0`, -0.0 is `None` too.
-            if field.rust.has_sentinel && place.is_default_of(field) {
+            let is_none = field.rust.has_sentinel && place.is_default_of(field);
+            if is_none || self.is_redundant_tag(field, place) {
                 *place = Value::default_of(field);
             }
             if let (FieldType::Array(element), Value::Array(elements)) = (field.ty, place)
                 && field.marks.has(Marks::COLLECTION)
             {
                 let holder = self.holder_of(*element);
-                elements.sort_by_cached_key(|element| {
-                    let mut value = StructValue::new(&holder.root);
-                    value.fields_mut().for_each(|(_, place)| place.clone_from(element));
-                    write(holder, &value, self.version).ok()
-                });
+                elements.sort_by_cached_key(|element| self.encoded(holder, element));
             }
         });
         write(self.schema, &value, self.version).ok()
+    }
+
+    /// Whether `value` is a tagged struct with the bytes of its default. The schema keeps that tag
+    /// for an inline `optional` field, but the field is `None` if an adapter rejects its default.
+    fn is_redundant_tag(self, field: &FieldSchema, value: &Value) -> bool {
+        if !field.is_tagged(self.version) || field.optional || !matches!(value, Value::Struct(_)) {
+            return false;
+        }
+        let holder = self.holder_of(field.ty);
+        self.encoded(holder, value) == self.encoded(holder, &Value::default_of(field))
+    }
+
+    /// Encodes `value` as the only field of `holder`.
+    fn encoded(self, holder: &'static MessageSchema, value: &Value) -> Option<Vec<u8>> {
+        let mut message = StructValue::new(&holder.root);
+        message.fields_mut().for_each(|(_, place)| place.clone_from(value));
+        write(holder, &message, self.version).ok()
     }
 
     /// Visits the fields that the version has, innermost first.

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use kafka_wire::values::{assert_round_trip, assert_round_trip_keeps, assert_round_trip_of};
 use kafka_wire::{
-    Adapter, AsBytes, AsMap, Codec, DecodeError, DecodeErrorKind, DefaultValue, EncodeError,
+    Adapter, AsBytes, AsInt, AsMap, Codec, DecodeError, DecodeErrorKind, DefaultValue, EncodeError,
     FieldType, KafkaMessage, Reader, Writer,
 };
 
@@ -196,6 +196,27 @@ fn assertion_accepts_a_present_optional_struct_that_encodes_as_its_default() {
     }
 
     assert_round_trip::<Job>();
+}
+
+#[test]
+fn assertion_accepts_an_omitted_tag_whose_inline_optional_field_is_none() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Limits {
+        #[kafka(versions = "1+", ignorable)]
+        priority: i8,
+        #[kafka(versions = "0+", tagged = 0, tagged_versions = "1+")]
+        #[kafka(optional, default = -2, with = AsInt<i16>)]
+        replicas: Option<u16>,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "0+")]
+    struct Topic {
+        #[kafka(tagged = 0)]
+        limits: Limits,
+    }
+
+    assert_round_trip::<Topic>();
+    assert_round_trip_keeps([Topic { limits: Limits { priority: 1, replicas: None } }]);
 }
 
 #[derive(Debug, PartialEq, KafkaMessage)]
