@@ -19,8 +19,7 @@ pub(super) fn ask(models: &[Model]) -> Vec<Value> {
     for model in models {
         let schema = model.subject.schema;
         let export = schema_json(schema);
-        // Kafka's generator writes code that does not compile for an array of bytes.
-        if export.contains("[]bytes") {
+        if export.lines().any(breaks_kafkas_generator) {
             continue;
         }
         let name = schema.name();
@@ -46,6 +45,13 @@ pub(super) fn ask(models: &[Model]) -> Vec<Value> {
     assert_eq!(replies.len(), cases.lines().count(), "{}", output.status);
     println!("Kafka's classes replied to {} cases", replies.len());
     replies
+}
+
+/// Whether the Java code for this field does not compile: it is an array of bytes, or a uint32 whose
+/// default does not fit into an `int` literal.
+fn breaks_kafkas_generator(field: &str) -> bool {
+    field.contains("[]bytes")
+        || field.contains(r#""type": "uint32""#) && field.contains(r#""default": "2147483648""#)
 }
 
 /// Kafka's classes get our values from our bytes and JSON, and we get them from theirs.
