@@ -126,12 +126,7 @@ impl<'m> Context<'m> {
                 .map(|adapter| (impls.ty(&adapter.by), impls.ty(&adapter.of))),
             own_placeholder: None,
             inner: impls.ty(&field.inner),
-            width: if field.is_nullable || field.flexible_versions.is_some() || field.is_converted()
-            {
-                Width::Variable
-            } else {
-                width(field, &impls)
-            },
+            width: width(field, &impls),
             existing: Presence::existing(field, shape.versions),
             positional: Presence::positional(field, shape.versions),
             tagged: Presence::tagged(field, shape.versions),
@@ -495,8 +490,13 @@ fn width(field: &Field, impls: &Impl) -> Width {
     use types::Kind::{Bool, Float64, Int, Other, Uuid};
 
     let ty = &field.inner;
+    // A run reads and writes each field with nothing but the codec of its type.
+    let needs_own_call = field.is_nullable
+        || field.null_as_empty
+        || field.flexible_versions.is_some()
+        || field.is_converted();
     match classify(ty) {
-        _ if impls.is_generic(ty) => Width::Variable,
+        _ if needs_own_call || impls.is_generic(ty) => Width::Variable,
         kind @ (Bool | Int(_) | Float64) if is_real_primitive(field) => {
             Width::Bytes(kind.primitive().width())
         }

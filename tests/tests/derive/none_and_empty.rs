@@ -105,6 +105,24 @@ fn null_decodes_as_empty_and_is_never_written() {
 }
 
 #[test]
+fn null_decodes_as_an_empty_newtype_next_to_a_number() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Rack(String);
+
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "1+")]
+    struct Node {
+        #[kafka(nullable = empty)]
+        rack: Rack,
+        id: i8,
+    }
+
+    let node = Node { rack: Rack(String::new()), id: 7 };
+    assert_eq!(Node::from_slice(b"\xff\xff\x07", 0).unwrap(), node);
+    assert_eq!(Node::from_slice(b"\0\x07\0", 1).unwrap(), node);
+}
+
+#[test]
 fn nan_sentinel_is_the_default_in_json_and_round_trips() {
     #[derive(KafkaMessage)]
     struct Limit {

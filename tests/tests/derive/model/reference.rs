@@ -194,7 +194,7 @@ pub(super) fn encode(shape: &Struct, value: &Value, at: At) -> Option<Vec<u8>> {
 fn encode_field(field: &Field, value: &Value, at: At) -> Option<Vec<u8>> {
     let wire = to_wire(field, value)?;
     match (&field.ty.wire, wire) {
-        (_, Value::None) if !field.is_nullable(at) => None,
+        (_, Value::None) if !field.is_nullable(at) && field.null != Null::AsEmpty => None,
         (Wire::Struct(_), Value::None) => {
             Some(vec![if field.tag_in(at).is_some() { 0 } else { 0xff }])
         }

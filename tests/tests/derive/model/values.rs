@@ -56,6 +56,10 @@ impl Values {
         if let Null::From(_) = field.null {
             value = if self.random.one_in(4) { Value::None } else { value.some() };
         }
+        if field.null == Null::AsEmpty && self.quality == Quality::Foreign && self.random.one_in(2)
+        {
+            value = Value::None;
+        }
         if field.outer == Outer::Neither { value } else { value.some() }
     }
 
