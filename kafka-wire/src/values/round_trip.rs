@@ -11,7 +11,7 @@ use crate::codec::Codec;
 use crate::error::{DecodeError, DecodeErrorKind};
 use crate::inspect::write;
 use crate::message::KafkaMessage;
-use crate::schema::{FieldSchema, MessageSchema, StructSchema};
+use crate::schema::{FieldSchema, Marks, MessageSchema, StructSchema};
 use crate::version::{ApiVersion, VersionRange};
 
 /// The number of values that are tested in each version.
@@ -143,8 +143,7 @@ fn compare_values<M: KafkaMessage + Codec<'static> + PartialEq + Debug>(
         let name = printed::field_name(old);
         may_gain_default && printed::are_none_and_some(old, new)
             || may_lose_default && printed::are_none_and_some(new, old)
-            // A shared struct can have a field that no version of this message sends.
-            || has_field(&|field, versions| versions.is_empty() && name == Some(field.name))
+            || has_field(&|field, versions| name == Some(field.name) && is_unsent(field, versions))
     };
     if let Some(change) = printed::change(before, after, &is_allowed) {
         return Err(format!("{}{change}", M::SCHEMA.name()));
@@ -157,6 +156,20 @@ fn compare_values<M: KafkaMessage + Codec<'static> + PartialEq + Debug>(
                 .into(),
         ),
     }
+}
+
+/// Whether no version of the message sends the field, which can happen in a shared struct.
+///
+/// Such a part also counts for a whole map or enum, whose `Debug` output may not name it. It counts
+/// for a struct with `none` too, because the remaining parts can decode to `None`.
+fn is_unsent(field: &FieldSchema, versions: VersionRange) -> bool {
+    let is_whole = |nested: &&StructSchema| {
+        nested.is_enum() || field.marks.has(Marks::COLLECTION) || field.rust.has_sentinel
+    };
+    let has_unsent_part = |nested| {
+        any_field(nested, versions, &|part, versions| part.ignorable && versions.is_empty())
+    };
+    versions.is_empty() || field.ty.nested().filter(is_whole).is_some_and(has_unsent_part)
 }
 
 /// Whether a field at any depth passes `test`, which also gets the versions in which it occurs.

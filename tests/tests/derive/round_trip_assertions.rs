@@ -262,6 +262,36 @@ fn assertion_accepts_a_field_that_is_never_sent_and_a_default_in_an_omitted_tag(
 }
 
 #[test]
+fn assertion_accepts_a_map_a_variant_and_a_sentinel_with_a_part_that_is_never_sent() {
+    #[derive(Debug, Clone, PartialEq, KafkaMessage)]
+    #[kafka(map_entry)]
+    struct Voter {
+        id: i8,
+        #[kafka(versions = "2+", ignorable)]
+        weight: i8,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    enum Vote {
+        #[kafka(tagged = 0)]
+        Granted(#[kafka(versions = "2+", ignorable)] i8),
+        #[kafka(default)]
+        Unset,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Election {
+        #[kafka(with = AsMap<Voter>)]
+        voters: HashMap<i8, i8>,
+        vote: Vote,
+        #[kafka(none = empty)]
+        leader: Option<Voter>,
+    }
+
+    let leader = Some(Voter { id: 0, weight: 7 });
+    assert_round_trip_keeps([Election { voters: [(1, 7)].into(), vote: Vote::Granted(7), leader }]);
+}
+
+#[test]
 #[should_panic(expected = "in version 1: Holder.value.owner changes from `Some(` to `None`")]
 fn optional_and_unsent_fields_do_not_hide_a_loss_in_another_field() {
     let value = Shared { size: None, never_sent: 7, owner: Owner(Some(3)) };
