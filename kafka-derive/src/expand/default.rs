@@ -311,7 +311,7 @@ fn absent_wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream
 }
 
 /// Whether the field's default is null.
-fn is_null(planned: &FieldPlan<'_>) -> bool {
+pub(super) fn is_null(planned: &FieldPlan<'_>) -> bool {
     planned.field.is_nullable && !is_some(planned)
 }
 

@@ -9,7 +9,7 @@ use super::presence::Presence;
 use super::{
     acyclic, decode, default, docs, encode, layout, map_entry, message, schema, std_traits, tags,
 };
-use crate::model::{Model, Struct};
+use crate::model::{Absence, Model, Struct};
 use crate::types::{Kind, classify};
 
 pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
@@ -51,11 +51,12 @@ fn codec(context: &Context<'_>, bounds: &[TokenStream]) -> TokenStream {
         is_default: (quote!(_), default::is_default(context)),
     };
     let boxes = context.fields.iter().filter_map(|planned| boxes(context, planned));
+    let nested = context.fields.iter().filter_map(|planned| placeholders(context, planned));
     let has_placeholder = context.fields.iter().any(FieldPlan::has_placeholder);
     let placeholder = has_placeholder.then(|| quote!(.with_placeholder()));
     let skipped = skipped(context);
     let methods = quote! {
-        const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::STRUCT #(#boxes)* #placeholder #skipped;
+        const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::STRUCT #(#boxes)* #(#nested)* #placeholder #skipped;
     };
     codec.expand(&context.impls, bounds, methods)
 }
@@ -63,15 +64,28 @@ fn codec(context: &Context<'_>, bounds: &[TokenStream]) -> TokenStream {
 /// Generates the builder call that counts the boxes that a field allocates even if it is absent.
 pub(super) fn boxes(context: &Context<'_>, planned: &FieldPlan<'_>) -> Option<TokenStream> {
     let field = planned.field;
-    (planned.may_be_custom() && matches!(classify(&field.inner), Kind::Box(_) | Kind::Other)).then(
-        || {
-            let layout = schema::layout(&context.impls, planned);
-            let is_built =
-                field.absence.is_none() && (!field.is_nullable || default::is_some(planned));
-            let is_inline = planned.positional == Presence::Always && !field.is_nullable;
-            quote!(.holding(#layout, #is_built, #is_inline))
-        },
-    )
+    let layout = custom_layout(context, planned)?;
+    let is_built = field.absence.is_none() && !default::is_null(planned);
+    let is_inline = planned.positional == Presence::Always && !field.is_nullable;
+    Some(quote!(.holding(#layout, #is_built, #is_inline)))
+}
+
+/// Generates the builder call that counts the placeholders in the default of a field's type.
+fn placeholders(context: &Context<'_>, planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    let keeps_default = match planned.field.absence {
+        None => true,
+        // An inline `None` decodes as `Some` of that default.
+        Some(Absence::Optional) => planned.positional != Presence::Never,
+        Some(Absence::Sentinel) => false,
+    };
+    let layout = custom_layout(context, planned)?;
+    (keeps_default && !default::is_null(planned)).then(|| quote!(.with_default_of(#layout)))
+}
+
+/// Generates the layout of a field's type, if that type can contain boxes or placeholders.
+fn custom_layout(context: &Context<'_>, planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    let may_contain = matches!(classify(&planned.field.inner), Kind::Box(_) | Kind::Other);
+    (planned.may_be_custom() && may_contain).then(|| schema::layout(&context.impls, planned))
 }
 
 /// Generates the builder call that swaps the `skip` fields of two messages.

@@ -163,7 +163,7 @@ impl<T> Methods<'_, T> {
     /// Ends the [`holding`](Self::holding) calls of an enum, whose default holds none of its fields.
     #[must_use]
     pub const fn in_variants(mut self) -> Self {
-        (self.layout.default_memory, self.layout.has_placeholder) = (0, None);
+        self.layout.default_memory = 0;
         self
     }
 
@@ -174,21 +174,25 @@ impl<T> Methods<'_, T> {
         self
     }
 
-    /// Counts the boxes and placeholders of a struct's `field`. The field `is_built` unless its
-    /// default is `None`, and `is_inline` if every version decodes it.
+    /// Counts the boxes of a struct's `field`. The field `is_built` unless its default is `None`,
+    /// and `is_inline` if every version decodes it.
     #[must_use]
     pub const fn holding(mut self, field: WireLayout, is_built: bool, is_inline: bool) -> Self {
         let default = if is_built { field.default_memory } else { 0 };
         let keeps_default = !is_inline && default > field.absent_memory;
-        if is_built && field.has_placeholder.is_some() {
-            // A constant cannot combine two tests.
-            self.layout.has_placeholder = match self.layout.has_placeholder {
-                None => field.has_placeholder,
-                Some(_) => Some(|| true),
-            };
-        }
         self.layout.default_memory += default;
         self.layout.absent_memory += if keeps_default { default } else { field.absent_memory };
+        self
+    }
+
+    /// Counts the placeholders of a `field` whose own default is a part of the struct's default.
+    #[must_use]
+    pub const fn with_default_of(mut self, field: WireLayout) -> Self {
+        self.layout.has_placeholder = match (self.layout.has_placeholder, field.has_placeholder) {
+            (test, None) | (None, test) => test,
+            // A constant cannot combine two tests.
+            _ => Some(|| true),
+        };
         self
     }
 }

@@ -162,6 +162,30 @@ fn struct_of_placeholders_can_stand_for_none() {
 }
 
 #[test]
+fn none_survives_if_its_struct_has_an_optional_struct_of_placeholders() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Replication {
+        #[kafka(with = AsInt<i8>)]
+        factor: NonZero<u8>,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    struct Settings {
+        #[kafka(optional, default = empty)]
+        replication: Option<Replication>,
+    }
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Topic {
+        #[kafka(none = empty)]
+        settings: Option<Settings>,
+    }
+
+    assert_wire_bytes(&Topic { settings: None }, 0, "01");
+    let replication = Some(Replication { factor: NonZero::new(2).unwrap() });
+    assert_wire_bytes(&Topic { settings: Some(Settings { replication }) }, 0, "02");
+}
+
+#[test]
 fn evolution_check_reports_a_changed_placeholder_in_a_tagged_struct() {
     #[derive(Debug, PartialEq, KafkaMessage)]
     #[kafka(name = "Policy")]
