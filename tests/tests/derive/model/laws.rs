@@ -267,9 +267,14 @@ fn every_reader_agrees(model: &Model) {
             !matches!(it.kind(), DecodeErrorKind::Conversion(_))
                 || it.to_string().contains("variant")
         });
+        // Derived code omits a tag with only defaults too, so an `optional` field in it becomes `None`.
+        let encoded =
+            expected.as_ref().and_then(|it| reference::encode(&model.message.root, it, at));
+        let passed_on =
+            encoded.and_then(|bytes| model.decode(&bytes, at)).or_else(|| expected.clone());
         for (reader, written) in [("inspect", by_schema), ("JSON", by_json)] {
             let found = written.as_ref().and_then(|written| model.decode(written, at));
-            let is_same = found == expected || expected.ne(&expected);
+            let is_same = found == expected || found == passed_on || expected.ne(&expected);
             assert!(
                 is_same && !(is_malformed && written.is_some()),
                 "{reader} turns {bytes:02x?} into {written:02x?} in version {version}"
