@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use core::fmt::Debug;
 
 use super::adapted::Adjuster;
+use super::printed::Lines;
 use super::{Values, defaults, printed};
 use crate::codec::Codec;
 use crate::error::{DecodeError, DecodeErrorKind};
@@ -139,17 +140,19 @@ fn compare_values<M: KafkaMessage + Codec<'static> + PartialEq + Debug>(
         }
         _ => false,
     });
-    let is_allowed = |old: &str, new: &str| {
-        let name = printed::field_name(old);
-        may_gain_default && printed::are_none_and_some(old, new)
-            || may_lose_default && printed::are_none_and_some(new, old)
-            || has_field(&|field, versions| name == Some(field.name) && is_unsent(field, versions))
+    let is_allowed = |lines: &Lines<'_>| {
+        let is_unsent_here = |field: &FieldSchema, versions| {
+            lines.field == Some(field.name) && show_unsent_part(lines, field, versions)
+        };
+        may_gain_default && lines.gain_value()
+            || may_lose_default && lines.lose_value()
+            || has_field(&is_unsent_here)
     };
     if let Some(change) = printed::change(before, after, &is_allowed) {
         return Err(format!("{}{change}", M::SCHEMA.name()));
     }
     // A value with NaN does not equal itself.
-    match printed::change(before, after, &|_, _| false).is_some() || before.ne(before) {
+    match printed::change(before, after, &|_| false).is_some() || before.ne(before) {
         true => Ok(()),
         false => Err(
             "the decoded value differs from the original, but their `Debug` output is identical"
@@ -158,18 +161,28 @@ fn compare_values<M: KafkaMessage + Codec<'static> + PartialEq + Debug>(
     }
 }
 
-/// Whether no version of the message sends the field, which can happen in a shared struct.
-///
-/// Such a part also counts for a whole map or enum, whose `Debug` output may not name it. It counts
-/// for a struct with `none` too, because the remaining parts can decode to `None`.
-fn is_unsent(field: &FieldSchema, versions: VersionRange) -> bool {
-    let is_whole = |nested: &&StructSchema| {
-        nested.is_enum() || field.marks.has(Marks::COLLECTION) || field.rust.has_sentinel
+/// Whether `lines`, which belong to `field`, show a part that no version of the message sends. A
+/// shared struct can have such a part.
+fn show_unsent_part(lines: &Lines<'_>, field: &FieldSchema, versions: VersionRange) -> bool {
+    // `Debug` does not name the payload of a tuple variant or the value of a map entry.
+    let holds_unnamed_part = |holder: &FieldSchema, versions: VersionRange| {
+        let Some(nested) = holder.ty.nested() else { return false };
+        let is_unsent = |part: &FieldSchema| versions.intersect(part.versions).is_empty();
+        match nested.fields {
+            // Without the unsent part, the others can equal the sentinel.
+            _ if holder.rust.has_sentinel && lines.lose_value() => {
+                any_field(nested, versions, &|part, versions| part.ignorable && versions.is_empty())
+            }
+            [payload] => lines.open_variant(holder.name) && is_unsent(payload),
+            [_key, value] => {
+                holder.marks.has(Marks::COLLECTION) && lines.have_same_key() && is_unsent(value)
+            }
+            _ => false,
+        }
     };
-    let has_unsent_part = |nested| {
-        any_field(nested, versions, &|part, versions| part.ignorable && versions.is_empty())
-    };
-    versions.is_empty() || field.ty.nested().filter(is_whole).is_some_and(has_unsent_part)
+    versions.is_empty()
+        || holds_unnamed_part(field, versions)
+        || field.ty.nested().is_some_and(|nested| any_field(nested, versions, &holds_unnamed_part))
 }
 
 /// Whether a field at any depth passes `test`, which also gets the versions in which it occurs.

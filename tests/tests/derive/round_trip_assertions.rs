@@ -1,11 +1,12 @@
 //! Tests the functions that test a struct in one line.
 
 use std::collections::HashMap;
+use std::time::Duration;
 
 use kafka_wire::values::{assert_round_trip, assert_round_trip_keeps, assert_round_trip_of};
 use kafka_wire::{
     Adapter, AsBytes, AsInt, AsMap, Codec, DecodeError, DecodeErrorKind, DefaultValue, EncodeError,
-    FieldType, KafkaMessage, Reader, Writer,
+    FieldType, KafkaMessage, Millis, Reader, Writer,
 };
 
 /// A codec that refuses negative numbers if it is `STRICT`, and otherwise reads them as 0.
@@ -88,13 +89,13 @@ fn assertion_panics_if_no_version_can_encode_a_supplied_value() {
 
 /// A codec that writes only the milliseconds after the last whole second, and has no `from_default`.
 #[derive(Debug, Default, PartialEq)]
-struct Timeout(std::time::Duration);
+struct Timeout(Duration);
 
 impl<'de> Codec<'de> for Timeout {
     const TYPE: FieldType = FieldType::Uint32;
 
     fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
-        Ok(Self(std::time::Duration::from_millis(u32::decode(reader)?.into())))
+        Ok(Self(Duration::from_millis(u32::decode(reader)?.into())))
     }
 
     fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
@@ -117,7 +118,7 @@ fn assert_round_trip_keeps_panics_if_encoding_loses_data() {
         time: Timeout,
     }
 
-    assert_round_trip_keeps([Wait { time: Timeout(std::time::Duration::from_secs(30)) }]);
+    assert_round_trip_keeps([Wait { time: Timeout(Duration::from_secs(30)) }]);
 }
 
 #[test]
@@ -154,7 +155,7 @@ struct Files {
 
 fn files(seconds: u64) -> Files {
     let file = File { size: None, hash: [1, 2], rate: None };
-    let timeout = Timeout(std::time::Duration::from_secs(seconds));
+    let timeout = Timeout(Duration::from_secs(seconds));
     Files { all: (0..20).map(|key| (key, file.clone())).collect(), newest: file, timeout }
 }
 
@@ -261,34 +262,74 @@ fn assertion_accepts_a_field_that_is_never_sent_and_a_default_in_an_omitted_tag(
     assert_round_trip_keeps([shared(None, 7), shared(Some(-1), 0)].map(|value| Tagged { value }));
 }
 
+#[derive(Debug, Clone, PartialEq, KafkaMessage)]
+#[kafka(map_entry)]
+struct Lease {
+    #[kafka(with = Millis)]
+    time: Duration,
+    #[kafka(versions = "2+", ignorable)]
+    never_sent: i8,
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+enum Vote {
+    #[kafka(tagged = 0)]
+    Granted(#[kafka(versions = "2+", ignorable)] i8),
+    #[kafka(tagged = 1)]
+    Delayed(#[kafka(with = Millis)] Duration),
+    #[kafka(default)]
+    Unset,
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0", flexible = "0+")]
+struct Election {
+    #[kafka(with = AsMap<Lease>)]
+    by_time: HashMap<Duration, i8>,
+    #[kafka(with = AsMap)]
+    by_id: HashMap<i8, Lease>,
+    vote: Vote,
+    #[kafka(none = empty)]
+    leader: Option<Lease>,
+}
+
+const FRACTION: Duration = Duration::from_micros(1500);
+
 #[test]
 fn assertion_accepts_a_map_a_variant_and_a_sentinel_with_a_part_that_is_never_sent() {
-    #[derive(Debug, Clone, PartialEq, KafkaMessage)]
-    #[kafka(map_entry)]
-    struct Voter {
-        id: i8,
-        #[kafka(versions = "2+", ignorable)]
-        weight: i8,
-    }
-    #[derive(Debug, PartialEq, KafkaMessage)]
-    enum Vote {
-        #[kafka(tagged = 0)]
-        Granted(#[kafka(versions = "2+", ignorable)] i8),
-        #[kafka(default)]
-        Unset,
-    }
-    #[derive(Debug, PartialEq, KafkaMessage)]
-    #[kafka(data, versions = "0", flexible = "0+")]
-    struct Election {
-        #[kafka(with = AsMap<Voter>)]
-        voters: HashMap<i8, i8>,
-        vote: Vote,
-        #[kafka(none = empty)]
-        leader: Option<Voter>,
-    }
+    let lease = Lease { time: Duration::ZERO, never_sent: 7 };
+    assert_round_trip_keeps([Election {
+        by_time: (1..20).map(|seconds| (Duration::from_secs(seconds), 7)).collect(),
+        by_id: [(1, lease.clone())].into(),
+        vote: Vote::Granted(7),
+        leader: Some(lease),
+    }]);
+}
 
-    let leader = Some(Voter { id: 0, weight: 7 });
-    assert_round_trip_keeps([Election { voters: [(1, 7)].into(), vote: Vote::Granted(7), leader }]);
+#[test]
+#[should_panic(expected = "Election.by_time changes from `1.5ms: 7` to `1ms: 0`")]
+fn unsent_value_does_not_hide_a_loss_in_its_key() {
+    assert_round_trip_keeps([Election { by_time: [(FRACTION, 7)].into(), ..Election::default() }]);
+}
+
+#[test]
+#[should_panic(expected = "Election.by_id.time changes from `time: 1.5ms` to `time: 1ms`")]
+fn unsent_field_does_not_hide_a_loss_in_a_map_value() {
+    let by_id = [(1, Lease { time: FRACTION, never_sent: 7 })].into();
+    assert_round_trip_keeps([Election { by_id, ..Election::default() }]);
+}
+
+#[test]
+#[should_panic(expected = "Election.vote changes from `1.5ms` to `1ms`")]
+fn unsent_payload_does_not_hide_a_loss_in_another_variant() {
+    assert_round_trip_keeps([Election { vote: Vote::Delayed(FRACTION), ..Election::default() }]);
+}
+
+#[test]
+#[should_panic(expected = "Election.leader.time changes from `time: 1.5ms` to `time: 1ms`")]
+fn unsent_field_does_not_hide_a_loss_in_a_struct_with_a_sentinel() {
+    let leader = Some(Lease { time: FRACTION, never_sent: 7 });
+    assert_round_trip_keeps([Election { leader, ..Election::default() }]);
 }
 
 #[test]
