@@ -10,6 +10,7 @@ use kafka_wire::{
 };
 use serde_json::{Value, json};
 
+use crate::divergence::group_of;
 use crate::history::{Entry, Outcome, text, version};
 use crate::{Counts, departures};
 
@@ -104,22 +105,29 @@ pub fn step(
         keys.map(|&key| (key.to_owned(), [values(&their_values, key), values(&our_values, key)]));
     let mut records: BTreeMap<_, _> = both.filter(|(_, [theirs, ours])| theirs != ours).collect();
 
-    let ends_alike = |(key, [theirs, ours]): (&String, &[Vec<Value>; 2])| {
-        key.starts_with("ConsumerGroup")
-            && (theirs.len(), theirs.last()) == (ours.len(), ours.last())
-    };
-    if steps[at].get("advance_ms").is_some()
-        && !records.is_empty()
-        && records.iter().all(ends_alike)
-    {
+    if steps[at].get("advance_ms").is_some() && remove_groups_that_end_alike(&mut records) {
         count(SAME_DEADLINE);
-        records.clear();
     }
 
     if their_responses == our_responses && records.is_empty() {
         return Ok(());
     }
     Err(Difference { answers: [their_responses, our_responses], records })
+}
+
+/// Removes each consumer group whose records differ only in their intermediate values. Returns
+/// whether there was one.
+fn remove_groups_that_end_alike(records: &mut BTreeMap<String, [Vec<Value>; 2]>) -> bool {
+    let ends_alike = |(key, [theirs, ours]): &(&String, &[Vec<Value>; 2])| {
+        key.starts_with("ConsumerGroup")
+            && (theirs.len(), theirs.last()) == (ours.len(), ours.last())
+    };
+    let other_records = records.iter().filter(|record| !ends_alike(record));
+    let other_groups = Vec::from_iter(other_records.map(|(key, _)| group_of(key)));
+
+    let count = records.len();
+    records.retain(|key, _| other_groups.contains(&group_of(key)));
+    records.len() < count
 }
 
 fn has_code(response: &Value, codes: &[ErrorCode]) -> bool {
@@ -197,4 +205,20 @@ fn normalize(value: &mut Value) {
         }
         _ => {}
     }
+}
+
+#[test]
+fn expiry_order_is_excused_for_each_group_separately() {
+    let key =
+        |kind: &str, group: &str| format!("ConsumerGroup{kind} {}", json!({"groupId": group}));
+    let ending_in = |last: i32| [vec![json!(1), json!(3)], vec![json!(2), json!(last)]];
+    let mut records = BTreeMap::from([
+        (key("MetadataKey", "g"), ending_in(3)),
+        (key("MetadataKey", "h"), ending_in(3)),
+        (key("MemberMetadataKey", "h"), ending_in(4)),
+    ]);
+
+    assert!(remove_groups_that_end_alike(&mut records));
+    assert!(records.keys().map(|key| group_of(key)).eq(["h", "h"]));
+    assert!(!remove_groups_that_end_alike(&mut records));
 }
