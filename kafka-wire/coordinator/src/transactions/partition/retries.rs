@@ -65,9 +65,10 @@ impl Retries {
     /// Holds `batch` if its producer may have sent it before seeing a failure. Otherwise returns
     /// `checked`, the result of the other checks.
     ///
-    /// A producer that has discarded the failed batch needs the real result to recover. So no
-    /// batch is held twice on one connection, and only as many are held as can be in flight. A timer
-    /// cannot replace these rules: it would expire during a slow recovery, or delay such a producer.
+    /// A producer that has discarded the failed batch needs the real result to recover. So a
+    /// batch is held again on one connection only behind a newly held one, and only as many are held
+    /// as can be in flight. A timer cannot replace these rules: it would expire during a slow
+    /// recovery, or delay such a producer.
     pub(super) fn check(
         &mut self,
         id: i64,
@@ -88,7 +89,7 @@ impl Retries {
         };
         let last_stored = producer.last_sequence().filter(|_| producer.epoch == batch.epoch);
         if is_early && failure.may_hold(sequence, connection, last_stored) {
-            failure.held.entry(sequence).or_default().push(connection);
+            failure.hold(sequence, connection);
             return Err(HELD);
         }
 
@@ -120,6 +121,16 @@ fn distance(from: i32, to: i32) -> Option<i32> {
 }
 
 impl Failure {
+    /// Holds a batch. The producer has later batches in flight behind it, so these may be held again.
+    fn hold(&mut self, sequence: i32, connection: ConnectionId) {
+        for (other, copies) in &mut self.held {
+            if distance(sequence, *other).is_some() {
+                copies.retain(|copy| *copy != connection);
+            }
+        }
+        self.held.entry(sequence).or_default().push(connection);
+    }
+
     /// The base sequence of the first later batch that was held on another connection.
     fn next_held_elsewhere(&self, connection: ConnectionId) -> Option<i32> {
         self.held

@@ -86,6 +86,16 @@ fn failure_of_delayed_copies_causes_no_gap_for_new_batches() {
 }
 
 #[test]
+fn failure_of_a_delayed_copy_causes_no_gap_behind_a_failed_batch() {
+    let mut partition = Partition::new(0, 1);
+    partition.producers.postpone(&batch(A, 0, false), START);
+    assert_eq!(partition.send_on(LIVE, [2]), [HELD]);
+
+    assert_eq!(partition.send_on(LIVE, [1, 2]), [HELD; 2]);
+    assert_eq!(partition.send_on(LIVE, [1, 2]), [OK; 2]);
+}
+
+#[test]
 fn later_batches_do_not_displace_a_stored_batch_that_awaits_its_retry() {
     let mut partition = Partition::new(0, 0);
     assert_eq!(partition.send(A, [1, 2, 3, 4]), [HELD; 4]);
@@ -95,6 +105,7 @@ fn later_batches_do_not_displace_a_stored_batch_that_awaits_its_retry() {
 #[test]
 fn producer_that_has_given_up_gets_the_real_result() {
     assert_eq!(Partition::new(0, 1).send(A, [2, 2, 3]), [HELD, GAP, GAP]);
+    assert_eq!(Partition::new(0, 1).send(A, [3, 2, 3, 2, 3]), [HELD, HELD, HELD, GAP, GAP]);
     assert_eq!(Partition::new(0, 1).send(A, [2, 3, 4, 5, 6]), [HELD, HELD, HELD, HELD, GAP]);
     assert_eq!(Partition::new(0, 0).send(A, [1, 1, 2]), [HELD, OK, OK]);
     let results = Partition::new(0, 0).send(A, [1, 2, 3, 4, 5, 6]);
